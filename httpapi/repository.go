@@ -52,9 +52,10 @@ func (a *API) repositoryOperations(api huma.API) {
 		}}},
 	}, rest.Reads("nodes"), a.export)
 	type input struct {
-		ContentType string `header:"Content-Type" doc:"application/json, application/yaml or text/csv."`
-		Prune       bool   `query:"prune" doc:"Remove nodes and scopes that are not in the body. Not for CSV."`
-		RawBody     []byte `contentType:"application/yaml"`
+		ContentType  string `header:"Content-Type" doc:"application/json, application/yaml or text/csv."`
+		Prune        bool   `query:"prune" doc:"Remove nodes and scopes that are not in the body. Not for CSV."`
+		CreateScopes bool   `query:"create_scopes" doc:"For CSV: create the scopes that it names and that do not exist."`
+		RawBody      []byte `contentType:"application/yaml"`
 	}
 	put := huma.Operation{
 		OperationID: "put-repository", Method: http.MethodPut, Path: repositoryPath, Tags: tags, Summary: "Import nodes and scopes",
@@ -68,7 +69,12 @@ func (a *API) repositoryOperations(api huma.API) {
 		if err != nil {
 			return nil, err
 		}
-		return a.edit(ctx, who, edit)
+		return a.edit(ctx, who, func(e *repository.Edit) error {
+			if in.CreateScopes {
+				e.CreateScopes(private.Key{})
+			}
+			return edit(e)
+		})
 	})
 	a.nodeAdditionOperation(api)
 	type removals struct {

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/text/width"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -263,7 +264,22 @@ func (e *Edit) putRow(table []column, cells []string, seen map[string]bool) erro
 		return err
 	}
 	if slices.ContainsFunc(table, func(c column) bool { return c.name == scopesColumn }) {
-		return e.Join(r.ID, r.scopes)
+		return cmp.Or(e.addMissingScopes(r.scopes), e.Join(r.ID, r.scopes))
+	}
+	return nil
+}
+
+// CreateScopes makes [Edit.ImportCSV] create the scopes that a table names, instead of refusing it.
+func (e *Edit) CreateScopes(private.Key) { e.createsScopes = true }
+
+func (e *Edit) addMissingScopes(ids []futago.FacilityID) error {
+	for _, id := range ids {
+		if !e.createsScopes || BuiltIn(id) || e.scope(id) != nil {
+			continue
+		}
+		if err := e.PutScope(futago.Scope{ID: id}); err != nil {
+			return err
+		}
 	}
 	return nil
 }

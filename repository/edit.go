@@ -24,6 +24,8 @@ type Edit struct {
 
 	pinned func(scope futago.FacilityID) bool // see Pin
 	held   []futago.FacilityID
+
+	createsScopes bool // see CreateScopes
 }
 
 // Edit begins a change of this repository.

@@ -79,7 +79,7 @@ func callRoll(b Backend) func(context.Context) (*roster, error) {
 		for i, a := range list {
 			r.agents[i] = agentRow{a, gradeOf(&a)}
 		}
-		slices.SortStableFunc(r.agents, func(a, b agentRow) int { return cmp.Compare(a.Grade, b.Grade) })
+		slices.SortStableFunc(r.agents, func(a, b agentRow) int { return cmp.Or(cmp.Compare(a.Grade, b.Grade), compareNames(a.Name, b.Name)) })
 		for i := range r.agents {
 			a := &r.agents[i]
 			r.count[a.Grade]++

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -64,7 +65,7 @@ func (c *console) alertsAt(r *http.Request, u *url.URL) (b alertsBody, err error
 	case b.Query == (alert.Query{}):
 		list, err = c.allOpenAlerts(r)
 	default:
-		list, err = c.readAlerts(r.Context(), b.Query)
+		list, err = c.alertsOfPlaces(r.Context(), b.Query)
 	}
 	rows := list.unhandled()
 	b.Unhandled, b.Handled = len(rows), len(list.rows)-len(rows)
@@ -85,6 +86,27 @@ func (c *console) alertsAt(r *http.Request, u *url.URL) (b alertsBody, err error
 		b.groupBy(by)
 	}
 	return b, err
+}
+
+// alertsOfPlaces is readAlerts for a query whose On may list several nodes and scopes.
+func (c *console) alertsOfPlaces(ctx context.Context, q alert.Query) (alertList, error) {
+	places := placesIn(q.On)
+	if len(places) < 2 {
+		q.On = strings.Trim(q.On, ", ")
+		return c.readAlerts(ctx, q)
+	}
+	x, err := c.o.Backend.Repository(ctx)
+	if err != nil {
+		return alertList{}, err
+	}
+	nodes, err := nodesIn(x, places)
+	if err != nil {
+		return alertList{}, err
+	}
+	q.On = ""
+	list, err := c.readAlerts(ctx, q)
+	list.rows = list.where(func(a *alertRow) bool { return nodes[futago.FacilityID(a.Node)] })
+	return list, err
 }
 
 func (b *alertsBody) groupOf(a *alertRow) string {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/metric/dashboard"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/replica/samples"
 )
 
@@ -35,6 +36,23 @@ type topLine struct {
 	Points [][2]float64 `json:"points"`
 }
 
+// withinAny limits a source to some nodes and scopes, unless there are none.
+func withinAny(source timeseries.Source, places []futago.FacilityID) (timeseries.Source, error) {
+	var each []timeseries.Source
+	for _, place := range places {
+		if err := source.CheckFacility(place); err != nil {
+			return source, err
+		}
+		each = append(each, source.Within(place))
+	}
+	if each != nil {
+		source.Visible = func(id futago.FacilityID) bool {
+			return slices.ContainsFunc(each, func(s timeseries.Source) bool { return s.Visible(id) })
+		}
+	}
+	return source, nil
+}
+
 // topSeries returns the series of a metric whose latest values are the highest or lowest.
 func (c *console) topSeries(w http.ResponseWriter, r *http.Request, _ Caller) error {
 	ctx, cancel := context.WithTimeout(r.Context(), graphLimit)
@@ -48,12 +66,15 @@ func (c *console) topSeries(w http.ResponseWriter, r *http.Request, _ Caller) er
 	if err != nil {
 		return err
 	}
-	on := futago.FacilityID(v.Get("on"))
 	from, to, err := spanOf(v, c.o.Now())
-	if err = cmp.Or(err, source.CheckFacility(on)); err != nil {
+	if err != nil {
 		return err
 	}
-	all, errSelect := source.Within(on).Select(ctx, samples.Filter{Name: v.Get("metric"), Since: to.Unix()/86400 - 2})
+	chosen, err := withinAny(source, placesIn(v.Get("on")))
+	if err != nil {
+		return err
+	}
+	all, errSelect := chosen.Select(ctx, samples.Filter{Name: v.Get("metric"), Since: to.Unix()/86400 - 2})
 	ranked, err := source.Ranked(ctx, all, from, to)
 	if err = cmp.Or(errSelect, err); err != nil {
 		return err

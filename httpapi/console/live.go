@@ -149,9 +149,7 @@ func (f form) query(now time.Time) (q futago.EventQuery, err error) {
 			return q, err
 		}
 	}
-	if f.Facility != "" {
-		q.Facilities = []futago.FacilityID{futago.FacilityID(f.Facility)}
-	}
+	q.Facilities = placesIn(f.Facility)
 	q.From, q.To, err = parsePeriod(f.From, f.To, now)
 	return q, err
 }

@@ -59,7 +59,7 @@ func (c *console) monitorsPage(w http.ResponseWriter, r *http.Request, who Calle
 	for _, p := range worstFirst {
 		columns = append(columns, column[monitorEntry]{Key: string(p), Number: func(m monitorEntry) float64 { return float64(m.Counts[p]) }})
 	}
-	b := monitorListBody{newTable(r, rows, "-state", columns...), shownError(err)}
+	b := monitorListBody{newTable(r, byName(rows, func(m monitorEntry) string { return m.Name }), "-state", columns...), shownError(err)}
 	if wantsExport(r) {
 		if err != nil {
 			return err
@@ -160,6 +160,7 @@ func (c *console) monitorPage(w http.ResponseWriter, r *http.Request, who Caller
 	ctx, cancel := context.WithTimeout(r.Context(), graphLimit)
 	defer cancel()
 	rows, err := b.readResults(ctx, reader)
+	rows = byName(rows, func(r resultRow) futago.FacilityID { return r.Node })
 	b.Table, b.Problem = newTable(r, rows, "-state", b.columns(rows)...), shownError(err)
 	if !wantsCSV(r) {
 		return c.show(w, r, "monitor", page{Name: b.Name, Nav: "/monitors", Caller: who, Body: b})

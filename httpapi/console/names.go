@@ -22,6 +22,8 @@ type suggestion struct {
 	Name   string `json:"name"`
 	Detail string `json:"detail"`
 	URL    string `json:"url"`
+	// Noun names its kind for the reader, in the results of the global search.
+	Noun string `json:"noun,omitempty"`
 
 	keywords string
 	rank     int
@@ -32,8 +34,19 @@ func (c *console) namesPart(w http.ResponseWriter, r *http.Request, who Caller) 
 	v, found := r.URL.Query(), []suggestion{}
 	text := strings.ToLower(typed(v.Get("q")))
 	words := searchWords(text)
-	for _, kind := range slices.Compact(slices.Sorted(strings.SplitSeq(v.Get("kinds"), ","))) {
-		list, err := c.namesOfRoles(r.Context(), who, kind, formatterOf(w))
+	wanted := slices.Compact(slices.Sorted(strings.SplitSeq(v.Get("kinds"), ",")))
+	everything := slices.Contains(wanted, "everything")
+	if everything {
+		wanted = searchedKinds()
+	}
+	for _, kind := range wanted {
+		var list []suggestion
+		var err error
+		if everything {
+			list = c.searched(r, who, kind, formatterOf(w))
+		} else {
+			list, err = c.namesOfRoles(r.Context(), who, kind, formatterOf(w))
+		}
 		if err != nil {
 			return err
 		}
@@ -47,14 +60,19 @@ func (c *console) namesPart(w http.ResponseWriter, r *http.Request, who Caller) 
 			default:
 				continue
 			}
-			if kind == "nodes" { // there are so many that they would hide the rest
+			if kind == "nodes" || kind == "alerts" { // there are so many that they would hide the rest
 				s.rank++
 			}
 			s.Kind, s.Detail = kind, plain(s.Detail)
 			found = append(found, s)
 		}
 	}
-	slices.SortStableFunc(found, func(a, b suggestion) int { return cmp.Compare(a.rank, b.rank) })
+	slices.SortStableFunc(found, func(a, b suggestion) int {
+		if text == "" { // pages keep the order of the menu
+			return cmp.Compare(a.rank, b.rank)
+		}
+		return cmp.Or(cmp.Compare(a.rank, b.rank), compareNames(a.Name, b.Name))
+	})
 	return writeJSON(w, found[:min(len(found), maxSuggestions)])
 }
 
@@ -119,6 +137,9 @@ func (c *console) namesOf(ctx context.Context, who Caller, kind string, tr forma
 // keywordsOf returns other words under which people look for a page.
 func keywordsOf(path string, tr formatter) string {
 	english := map[string]string{"/silences": "Maintenance", "/profile": "Password"}[path]
+	if i := slices.IndexFunc(settings, func(s setting) bool { return s.Nav == path }); i >= 0 && english == "" {
+		english = settings[i].About
+	}
 	return strings.ToLower(english) + " " + tr(english)
 }
 

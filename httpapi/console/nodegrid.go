@@ -63,6 +63,9 @@ func newNodeGrid(x *repository.Index, open alertList) nodeGrid {
 	isPlaced := func(id futago.FacilityID) bool { return placed[id] }
 	add := func(s futago.Scope, nodes []futago.FacilityID) {
 		group := gridGroup{ID: s.ID, Name: s.Name, Counts: stateCounts{}, Alerts: alerts[s.ID]}
+		if !g.Condensed {
+			nodes = byName(nodes, func(id futago.FacilityID) futago.FacilityID { return id })
+		}
 		for _, id := range nodes {
 			state := cmp.Or(open.status[id], alert.Unknown)
 			group.Counts[state]++

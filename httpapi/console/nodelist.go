@@ -197,7 +197,7 @@ func (c *console) nodeRows(r *http.Request, x *repository.Index, b *nodesBody) (
 	markScopes(b.Own, worst)
 	markScopes(b.BuiltIn, worst)
 	unmeasured := &monitoring.NodeSummary{}
-	for _, n := range x.Members(b.Scope.ID) {
+	for _, n := range byName(x.Members(b.Scope.ID), func(n *futago.Node) futago.FacilityID { return n.ID }) {
 		row := &nodeRow{Node: n, Status: states[n.ID], Alerts: alerts[string(n.ID)], Usage: cmp.Or(usage[n.ID], unmeasured)}
 		row.Worst, row.nodes = urgent[string(n.ID)], x
 		if agents != nil {

@@ -38,7 +38,7 @@ func scopesOf(x *repository.Index, chosen futago.FacilityID) (own, builtIn []*sc
 	for _, s := range all {
 		rows[s.ID] = &scopeRow{Scope: s, Count: len(x.Nodes(s.ID)), Chosen: s.ID == chosen, BuiltIn: repository.BuiltIn(s.ID)}
 	}
-	for _, s := range all {
+	for _, s := range byName(all, func(s futago.Scope) futago.FacilityID { return s.ID }) {
 		row := rows[s.ID]
 		switch above := rows[s.Parent]; {
 		case row.BuiltIn && s.ID != futago.ScopeUnregistered && s.ID != futago.ScopeRegistered:
@@ -63,7 +63,7 @@ func scopesOf(x *repository.Index, chosen futago.FacilityID) (own, builtIn []*sc
 }
 
 func textOfNode(n *futago.Node) string {
-	parts := append([]string{string(n.ID), n.Name, n.Description, string(n.Platform), n.Notes}, n.HostNames...)
+	parts := append([]string{string(n.ID), n.Name, n.Description, string(n.Platform), n.Notes, n.Variables["url"]}, n.HostNames...)
 	for _, a := range n.Addresses {
 		parts = append(parts, a.String())
 	}

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/repository"
 )
 
 // pickedNodes is what the text of a field that picks nodes stands for.
@@ -35,6 +36,28 @@ func (c *console) pickedPart(w http.ResponseWriter, r *http.Request, who Caller)
 		return writeJSON(w, pickedNodes{Problem: asError(err).Message})
 	}
 	return writeJSON(w, pickedNodes{IDs: ids})
+}
+
+// placesIn splits the IDs of nodes and scopes that a picker has listed.
+func placesIn(text string) (ids []futago.FacilityID) {
+	for id := range strings.FieldsSeq(strings.ReplaceAll(text, ",", " ")) {
+		ids = append(ids, futago.FacilityID(id))
+	}
+	return ids
+}
+
+// nodesIn returns the nodes of several places, which must exist.
+func nodesIn(x *repository.Index, places []futago.FacilityID) (map[futago.FacilityID]bool, error) {
+	nodes := map[futago.FacilityID]bool{}
+	for _, place := range places {
+		if _, scope := x.Scope(place); !scope && len(x.Nodes(place)) == 0 {
+			return nil, futago.Errorf(futago.CodeInvalid, "there is no node or scope %q", place)
+		}
+		for _, id := range x.Nodes(place) {
+			nodes[id] = true
+		}
+	}
+	return nodes, nil
 }
 
 // nameIndex has the IDs that each ID or display name stands for.

@@ -164,7 +164,7 @@ func (c *console) schedulePage(w http.ResponseWriter, r *http.Request, who Calle
 	b.From = cmp.Or(from, now).In(now.Location())
 	b.Until = b.From.Add(time.Duration(b.Days) * 24 * time.Hour)
 	var rows []*triggerRow
-	for _, t := range all {
+	for _, t := range byName(all, func(t futago.TriggerStatus) string { return t.Name }) {
 		if b.Trigger == "" || b.Trigger == t.Name {
 			rows = append(rows, &triggerRow{TriggerStatus: t})
 		}

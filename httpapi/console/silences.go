@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -70,6 +71,17 @@ func (s *silenceRow) SparesCritical() bool {
 // HasOwnCalendar reports whether the silence recurs by a calendar of its own name, as the weekly form stores it.
 func (s *silenceRow) HasOwnCalendar() bool { return s.Calendar == s.Name }
 
+// silenceForm is the page on which a silence is changed. One that recurs needs the form with all fields.
+func silenceForm(name, calendar string) string {
+	if calendar == "" {
+		return link("/silences", url.Values{"edit": {name}})
+	}
+	return link("/config", url.Values{"kind": {"silences"}, "name": {name}, "next": {"/silences"}})
+}
+
+// Form is the page on which the silence is changed.
+func (s *silenceRow) Form() string { return silenceForm(s.Name, s.Calendar) }
+
 func silenceTime(key, title string, zone *time.Location, of func(*silenceRow) time.Time) column[*silenceRow] {
 	return column[*silenceRow]{Key: key, Title: title, NotSearched: true, Text: func(s *silenceRow) string {
 		if of(s).IsZero() {
@@ -89,7 +101,9 @@ type silencesBody struct {
 	// Adding shows the form, whose fields are On, Name and Priority.
 	Adding             bool
 	On, Name, Priority string
-	Preview            *silencePreview
+	// Edit names the stored silence that the form changes, if any.
+	Edit    string
+	Preview *silencePreview
 }
 
 // weekdayChoice is a day of the week in a calendar's rule, and in a form.
@@ -119,7 +133,7 @@ func (c *console) silencesPage(w http.ResponseWriter, r *http.Request, who Calle
 	for i := range stored {
 		rows[i] = silenceRowOf(&stored[i], now)
 	}
-	b := &silencesBody{Adding: v.Has("on") || v.Has("name"), On: typed(v.Get("on")), Name: typed(v.Get("name")), Priority: typed(v.Get("priority"))}
+	b := &silencesBody{Adding: v.Has("on") || v.Has("name") || v.Has("edit"), Edit: typed(v.Get("edit")), On: typed(v.Get("on")), Name: typed(v.Get("name")), Priority: typed(v.Get("priority"))}
 	b.Table = newTable(r, rows, "-until", []column[*silenceRow]{
 		{Key: "name", Title: "Name", Text: func(s *silenceRow) string { return s.Name }},
 		{Key: "state", Title: "State", Translated: true, Text: func(s *silenceRow) string { return s.Is.Word }},

@@ -70,7 +70,7 @@ func newTable[T any](r *http.Request, rows []T, order string, columns ...column[
 
 func tableAt[T any](r *http.Request, u *url.URL, rows []T, order string, columns []column[T]) *table[T] {
 	v := u.Query()
-	t := &table[T]{Matching: rows, Search: typed(v.Get("search")), Path: u.Path, columns: columns, query: v, order: cmp.Or(v.Get("sort"), order)}
+	t := &table[T]{Matching: rows, Search: typed(v.Get("search")), Path: u.Path, columns: columns, query: v, order: cmp.Or(orderOf(r, u), order)}
 	if languageOf(r) == "ja" {
 		t.translated = map[string]string{}
 	}
@@ -81,6 +81,24 @@ func tableAt[T any](r *http.Request, u *url.URL, rows []T, order string, columns
 	t.pager = turn(t.Path, v, len(t.Matching))
 	t.Rows = part(t.Matching, t.pager)
 	return t
+}
+
+// sortCookie has the order that the reader last chose in each list, as a query. table.js sets it.
+const sortCookie = "futago-sort"
+
+// orderOf returns the order that an address asks for, or else the one that is remembered for its list.
+func orderOf(r *http.Request, u *url.URL) string {
+	v := u.Query()
+	cookie, err := r.Cookie(sortCookie)
+	if v.Has("sort") || err != nil {
+		return v.Get("sort")
+	}
+	remembered, _ := url.ParseQuery(cookie.Value) // what is valid of it still applies
+	list := u.Path
+	if strings.HasPrefix(list, "/monitors/") {
+		list = "/monitors/"
+	}
+	return remembered.Get(list + v.Get("kind"))
 }
 
 func (t *table[T]) text(row T) string {
@@ -131,7 +149,7 @@ func (t *table[T]) sort() {
 		}
 	}
 	slices.SortFunc(keys, func(a, b sortKey) int {
-		order := cmp.Or(cmp.Compare(a.number, b.number), strings.Compare(a.text, b.text))
+		order := cmp.Or(cmp.Compare(a.number, b.number), compareNames(a.text, b.text))
 		if descending || math.IsNaN(a.number) || math.IsNaN(b.number) { // NaN compares as the smallest
 			order = -order
 		}

@@ -221,13 +221,16 @@ func timelineColumns(r *http.Request) []column[*timelineRow] {
 
 func (c *console) timelinePage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	v := r.URL.Query()
-	q := timeline.Query{On: futago.FacilityID(typed(v.Get("on"))), From: typed(v.Get("from")), To: typed(v.Get("to")), Severity: typed(v.Get("severity")), Limit: futago.MaxPage}
+	q := timeline.Query{From: typed(v.Get("from")), To: typed(v.Get("to")), Severity: typed(v.Get("severity")), Limit: futago.MaxPage}
+	if places := placesIn(typed(v.Get("on"))); places != nil {
+		q.On, q.Also = places[0], places[1:]
+	}
 	for kind := range strings.FieldsSeq(strings.ReplaceAll(typed(v.Get("kinds")), ",", " ")) {
 		q.Kinds = append(q.Kinds, timeline.Kind(kind))
 	}
 	b := &timelineBody{timelineList: c.readTimeline(r, q), Query: q, values: v}
 	b.Table = newTable(r, b.Rows, "", timelineColumns(r)...)
-	p := page{Title: "Timeline", Name: string(q.On), Nav: "/timeline", Caller: who, Body: b}
+	p := page{Title: "Timeline", Name: typed(v.Get("on")), Nav: "/timeline", Caller: who, Body: b}
 	switch {
 	case b.Problem != nil && wantsCSV(r):
 		return b.Problem

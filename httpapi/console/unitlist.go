@@ -127,7 +127,7 @@ func (c *console) unitsPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		}
 		return err
 	}
-	if wantsCSV(r) || v.Get("search") != "" || strings.Contains(v.Get("sort"), "last") { // otherwise only one page needs its sessions
+	if wantsCSV(r) || v.Get("search") != "" || strings.Contains(orderOf(r, r.URL), "last") { // otherwise only one page needs its sessions
 		if err := load(rows, 1); err != nil {
 			return err
 		}

@@ -385,7 +385,25 @@
     });
   }
 
-  async function template(initial = { template: "linux-host", on: query.has("on") ? query.getAll("on") : undefined }) {
+  // chosenNodes returns those that were selected in the list of nodes, or that the address names.
+  function chosenNodes() {
+    if (query.has("selection")) return JSON.parse(sessionStorage.getItem("selection")) ?? undefined;
+    return query.has("on") ? query.getAll("on") : undefined;
+  }
+
+  const maxNames = 1000; // of one request
+  // sendAll applies a template to any number of nodes. Repeating it after an error completes it.
+  async function sendAll(name, names, intent) {
+    const planned = { uses: [], added: 0 };
+    for (let i = 0; i < names.length; i += maxNames) {
+      const part = await uses.send(name, names.slice(i, i + maxNames), intent, call);
+      planned.uses.push(...part.uses);
+      planned.added += part.added ?? 0;
+    }
+    return planned;
+  }
+
+  async function template(initial = { template: "linux-host", on: chosenNodes() }) {
     const all = await get("available-templates"),
       chosen = all.find((x) => x.name === initial.template);
     const parameters = (chosen?.parameters ?? []).map((p) => parameterField(p, chosen.defaults));
@@ -439,17 +457,17 @@
         if (intent.account) {
           const { warning } = await ui.api("POST", "/api/v1/template-uses?dry_run=true", {
             template: v.template,
-            names: v.on,
+            names: v.on.slice(0, maxNames),
             ...intent,
           });
           if (warning && !(await ui.confirm(t("Use this account?"), await page.messages(ui.warnings(warning)))))
             return page.report();
         }
-        const rewritten = v.replace ? (await uses.preview(v.template, v.on, intent)).uses : [];
+        const rewritten = v.replace ? (await uses.preview(v.template, v.on.slice(0, maxNames), intent)).uses : [];
         const reached = rewritten.filter((u) => u.reach > 1).map((u) => t("{}: {} nodes", u.id, u.reach));
         if (reached.length && !(await ui.confirm(t("Change the monitors of all these nodes?"), reached)))
           return page.report();
-        const planned = await uses.send(v.template, v.on, intent, call).catch((e) => {
+        const planned = await sendAll(v.template, v.on, intent).catch((e) => {
           throw e.fact?.code === "template-differs"
             ? page.fieldError("replace", "It has this template with other settings. Tick this to rewrite its monitors.")
             : e;
@@ -458,7 +476,7 @@
         await page.done(
           planned.uses.some((u) => u.paused)
             ? t("Saved. Paused checks stay paused.")
-            : `${t("{} is monitored as {}.", v.on.join(", "), v.template)} ${t("Added {} monitors.", planned.added ?? 0)}`,
+            : `${t("{} is monitored as {}.", v.on.slice(0, 5).join(", ") + (v.on.length > 5 ? ", …" : ""), v.template)} ${t("Added {} monitors.", planned.added ?? 0)}`,
           second ? "/nodes" : first.scope ? `/nodes?scope=${encodeURIComponent(first.id)}` : nodePage(first.id),
         );
       },
@@ -491,6 +509,7 @@
     page.form = buildForm({ fields: [declared("ranges"), community, ...settings] });
     page.show([page.form.element], t("Scan"), async () => {
       const { reply } = await call("POST", "scans", page.form.read());
+      ui.forgetEdits();
       location.assign(`/add/subnet?scan=${reply.id}`);
     });
   }

@@ -63,7 +63,11 @@ const ui = (() => {
     $("toasts").append(note);
     if (look === "good") setTimeout(() => note.remove(), 8000);
   }
-  const flash = (text) => sessionStorage.setItem("flash", text);
+  // flash shows a text on the next page. It follows a change that was saved.
+  function flash(text) {
+    sessionStorage.setItem("flash", text);
+    ui.forgetEdits();
+  }
 
   // ask shows a heading, a list and buttons. It resolves to whether the answer was yes.
   const ask = (heading, details, ...buttons) => new Promise((resolve) => {
@@ -89,6 +93,7 @@ const ui = (() => {
     e.preventDefault();
     if (form.ariaBusy) return;
     if (note) note.hidden = true;
+    for (const field of form.querySelectorAll("[aria-invalid]")) field.ariaInvalid = null;
     form.ariaBusy = true;
     try {
       if (ui.hasUnresolved(form)) await ui.resolveTyped(form);
@@ -98,8 +103,16 @@ const ui = (() => {
       const text = error.status === 401 ? t("Your session has ended. Sign in in another tab, then try again here.") : fail ? "" : await errorText(error.message);
       if (fail) await fail(error);
       else note ? Object.assign(note, { hidden: false, textContent: text }) : toast(text, "bad");
+      if (!fail) pointAt(form, error, note);
     }
     form.ariaBusy = null;
+  }
+  // pointAt moves a form's alert to the field that an error names.
+  function pointAt(form, error, note) {
+    const names = [error.field, ...[...error.fields ?? [], ...error.errors ?? []].map((e) => e.field?.split(".").at(-1))];
+    const field = names.map((name) => name && form.elements[name]).find((e) => e instanceof Element && e.closest("label"));
+    if (note && field) (field.closest(".columns-of-fields") ?? field.closest("label")).after(note);
+    if (field) Object.assign(field, { ariaInvalid: true }).focus();
   }
   // post sends a form of the manager's own, and goes on to the page that the reply names.
   async function post(form, submitter, confirmed) {
@@ -118,6 +131,7 @@ const ui = (() => {
       return await confirm(t("Do it anyway?"), [refusal]) && post(form, submitter, true);
     }
     if (left) return;
+    ui.forgetEdits();
     if (next.pathname + next.search !== location.pathname + location.search) return location.assign(next);
     history.replaceState(null, "", next);
     location.reload();
@@ -248,5 +262,5 @@ const ui = (() => {
   if (sessionStorage.getItem("flash")) toast(sessionStorage.getItem("flash"));
   sessionStorage.removeItem("flash");
 
-  return { h, icon, colour, api, temporarily, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, signedOut, confirm, inform, warnings, exactQuantity, formatSecond, byteSteps };
+  return { h, send, post, setCookie, icon, colour, api, temporarily, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, signedOut, confirm, inform, warnings, exactQuantity, formatSecond, byteSteps };
 })();

@@ -25,9 +25,13 @@
     if ($("pin")) $("pin").disabled = !panel.metric && !panel.query;
     range.update(panel);
   }
+  const places = () => f.on.value.split(/[\s,]+/).filter(Boolean);
+  const matchers = () => places().flatMap((id) => ["node", "scope"].map((label) => `{${label}=${JSON.stringify(id)}}`));
+  const asQuery = () => matchers().map((m) => panel.metric + m).join(" or ") || panel.metric;
+
   $("modes").onclick = ({ target }) => {
     promQL = target.value === "query";
-    if (promQL && panel.metric) f.query.value ||= panel.metric + (panel.on ? `{scope="${panel.on}"}` : "");
+    if (promQL && panel.metric) f.query.value ||= asQuery();
     apply();
   };
   ui.submits(form, () => apply()).onchange = () => apply();
@@ -43,6 +47,7 @@
       panels = (reply.panels ??= []);
     panels.splice(replaces ? query.get("panel") : panels.length, 1, {
       ...panel,
+      ...(panel.metric && places().length > 1 && { metric: undefined, on: undefined, query: asQuery() }), // a panel names one place
       title: caption.value.trim() || undefined,
     });
     await ui.api(
@@ -51,6 +56,7 @@
       reply,
       etag ? { "If-Match": replaces ? query.get("revision") : etag } : { "If-None-Match": "*" },
     );
+    ui.forgetEdits();
     location.assign(`/dashboards/${encodeURIComponent(name)}`);
   }
   ui.submits($("pinning").querySelector("form"), pin);
@@ -65,15 +71,7 @@
   if (asked || promQL) apply();
   // The list has the metrics of the chosen node or scope, those of its exporters too.
   async function list(chosen) {
-    const on = JSON.stringify(f.on.value.trim()),
-      only = new URLSearchParams(
-        on === '""'
-          ? []
-          : [
-              ["match[]", `{node=${on}}`],
-              ["match[]", `{scope=${on}}`],
-            ],
-      );
+    const only = new URLSearchParams(matchers().map((m) => ["match[]", m]));
     const names = await ui.api("GET", `/prometheus/api/v1/label/__name__/values?${only}`).then(
       ({ reply }) => reply.data ?? [],
       async (e) => {

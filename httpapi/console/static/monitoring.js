@@ -3,7 +3,8 @@
 (() => {
   const $ = (selector) => document.querySelector(selector);
   const objectPath = (plural, name) => `/api/v1/${plural}/${encodeURIComponent(name)}`;
-  const maxNamed = 100; // nodes in a silence or a link
+  const maxNamed = 100; // nodes in a silence or a graph
+  const fieldError = (field, message) => Object.assign(new Error(message), { field });
 
   // outcomeOf reports an action on some alerts under the name of its button.
   const outcomeOf = (verb, count) =>
@@ -29,6 +30,30 @@
       button.value === "silence" && !button.form.elements.for.value ? t("A silence needs a duration.") : "",
     );
   });
+  // In the list of alerts, j and k move between the rows, and a acknowledges the current one.
+  async function acknowledge(row) {
+    const operation = {
+      action: "acknowledge",
+      ids: [Number(row.id.replace("alert-row-", ""))],
+      for: $("#alert-form").elements.for.value || undefined,
+    };
+    await ui.api("POST", "/api/v1/alerts/operations", operation);
+    ui.toast(outcomeOf("acknowledge", 1));
+    ui.refresh();
+  }
+  document.addEventListener("keydown", (e) => {
+    const rows = [...document.querySelectorAll("#alerts tr[id^=alert-row-]")],
+      typing = e.target.matches("input:not([type=checkbox]), textarea, select");
+    if (!rows.length || typing || e.ctrlKey || e.metaKey || e.altKey || $("dialog[open]")) return;
+    const at = rows.findIndex((row) => row.contains(document.activeElement)),
+      focus = (i) => rows[Math.max(0, Math.min(i, rows.length - 1))].querySelector(".subject a").focus();
+    if (e.key === "j") focus(at + 1);
+    if (e.key === "k") focus(at - 1);
+    if (e.key !== "a" || e.repeat || at < 0 || !$("#alert-form")) return;
+    focus(at + 1 < rows.length ? at + 1 : at - 1); // its row may leave the list
+    acknowledge(rows[at]).catch(async (error) => ui.toast(await errorText(error.message), "bad"));
+  });
+
   // An alert's timeline follows its history at once.
   let known = $("[data-history]")?.dataset.history;
   $("#alert")?.addEventListener("renewed", () => {
@@ -126,7 +151,7 @@
       );
     const daily = /^\d\d?:\d\d$/.test(text),
       at = ui.parseTime(daily ? `${ui.formatTime(start).slice(0, 10)} ${text}` : text);
-    if (!at) throw new Error(t("Write a time such as {}, 23:00, or a duration such as 2h.", ui.formatTime(start)));
+    if (!at) throw fieldError(input.name, t("Write a time such as {}, 23:00, or a duration such as 2h.", ui.formatTime(start)));
     if (daily && at <= start) at.setDate(at.getDate() + 1);
     return at;
   }
@@ -134,7 +159,7 @@
     const now = new Date(ui.now()),
       from = f.from.value.trim() ? moment(f.from, now) : now,
       until = moment(f.until, from);
-    if (until <= Math.max(from, now)) throw new Error(t("The end must be in the future, and after the beginning."));
+    if (until <= Math.max(from, now)) throw fieldError("until", t("The end must be in the future, and after the beginning."));
     return [from, until];
   }
   // weeklyCalendar reads the form's days and hours. An end before the beginning is on the next day.
@@ -171,9 +196,42 @@
     );
     return [t("Silenced from {} to {}.", ui.formatTime(from), ui.formatTime(until)), warning];
   }
+  // edited is the stored silence that the form changes, with its revision and the fields as they were filled in.
+  let edited;
+  async function editSilence(name) {
+    const f = silence.elements,
+      { reply: stored, etag } = await ui.api("GET", objectPath("silences", name));
+    const shown = {
+      on: stored.on?.join(", ") ?? "",
+      name: stored.alerts?.join(", ") ?? "",
+      priority: stored.priorities?.length === 1 ? stored.priorities[0] : "",
+      from: stored.from ? ui.formatTime(new Date(stored.from)) : "",
+      until: ui.formatTime(new Date(stored.until)),
+      comment: stored.comment ?? "",
+    };
+    for (const [field, value] of Object.entries(shown)) f[field].value = value;
+    edited = { stored, etag, shown };
+    silence.inert = false;
+    previewSilence();
+  }
+
+  // saveSilence keeps what the form does not show, and what was not edited.
+  async function saveSilence(f, selector) {
+    const { stored, etag, shown } = edited,
+      [from, until] = period(f),
+      body = { ...stored, on: selector.on, alerts: selector.alerts, comment: f.comment.value };
+    if (f.priority.value !== shown.priority) body.priorities = selector.priorities;
+    if (f.from.value !== shown.from) body.from = f.from.value.trim() ? from : undefined;
+    if (f.until.value !== shown.until) body.until = until;
+    for (const list of ["on", "alerts", "priorities"]) if (!body[list]?.length) delete body[list];
+    const { warning } = await ui.api("PUT", objectPath("silences", stored.name), body, { "If-Match": etag });
+    return [t("Silenced from {} to {}.", ui.formatTime(from), ui.formatTime(until)), warning];
+  }
+
   function previewSilence() {
     const f = silence.elements,
-      query = `?${new URLSearchParams({ on: f.on.value, name: f.name.value, priority: f.priority.value })}`;
+      fields = { on: f.on.value, name: f.name.value, priority: f.priority.value },
+      query = `?${new URLSearchParams({ ...(edited && { edit: edited.stored.name }), ...fields })}`;
     const weekly = Boolean(f.repeat?.value);
     for (const e of silence.querySelectorAll(".once, .weekly")) e.hidden = e.matches(".weekly") !== weekly;
     try {
@@ -187,14 +245,17 @@
   }
   const silence = $("#silence-form");
   silence?.addEventListener("input", previewSilence, true);
-  if (silence) previewSilence();
+  if (silence?.dataset.edit) editSilence(silence.dataset.edit).catch(async (e) => ui.toast(await errorText(e.message), "bad"));
+  else if (silence) previewSilence();
   ui.submits(silence, async (f) => {
     await ui.resolveNodes(f.on); // its text may come from the page's address
-    if (f.on.nodeProblem) throw new Error(f.on.nodeProblem);
+    if (f.on.nodeProblem) throw fieldError("on", f.on.nodeProblem);
     const on = f.on.value.split(/[\s,]+/).filter(Boolean),
-      alerts = [f.name.value.trim()].filter(Boolean);
-    if (!on.length && !alerts.length) throw new Error(t("Choose a node, a scope or an alert name."));
-    const said = await (f.repeat?.value ? silenceWeekly : silenceOnce)(f, {
+      alerts = f.name.value.split(/[\s,]+/).filter(Boolean);
+    const namedNone = edited && !edited.shown.on && !edited.shown.name; // it selects by other fields
+    if (!on.length && !alerts.length && !namedNone) throw fieldError("on", t("Choose a node, a scope or an alert name."));
+    const store = edited ? saveSilence : f.repeat?.value ? silenceWeekly : silenceOnce;
+    const said = await store(f, {
       on,
       alerts,
       priorities: [f.priority.value].filter(Boolean),
@@ -260,10 +321,12 @@
     const query = new URLSearchParams(location.search),
       wholeScope = f.all.checked && !f.except && !query.get("search") && !query.get("state");
     const ids = wholeScope ? [nodes.dataset.scope] : await selected(nodes);
+    if (verb === "template") {
+      sessionStorage.setItem("selection", JSON.stringify(ids)); // an address has no room for thousands
+      return location.assign("/add/template?selection");
+    }
     if (ids.length > maxNamed) throw new Error(t("For more than {} nodes, add them to a scope first.", maxNamed));
-    location.assign(
-      verb === "silence" ? `/silences?on=${ids}` : `/add/template?${new URLSearchParams(ids.map((id) => ["on", id]))}`,
-    );
+    location.assign(verb === "silence" ? `/silences?on=${ids}` : `/explore?on=${ids.join(", ")}&top=${maxNamed}`);
   });
   ui.submits($("#to-scope form"), async (f) => {
     const id = f.scope.value.trim(),
@@ -273,11 +336,24 @@
     done(t("Nodes added to {}: {}", id, joined?.split(" ").length ?? 0));
   });
 
+  ui.submits($("#from-scope form"), async (f) => {
+    const id = f.scope.value.trim(),
+      path = objectPath("scopes", id),
+      ids = new Set(await selected(nodes));
+    const members = ((await ui.api("GET", path)).reply.nodes ?? []).filter((node) => ids.has(node));
+    if (!members.length) throw fieldError("scope", t("Scope {} lists none of these nodes. They may be in a scope below it.", id));
+    const { warning } = await ui.api("PATCH", `${path}?dry_run=true`, { drop_nodes: members });
+    const ends = warning ? await Promise.all(ui.warnings(warning).map((w) => errorText(w))) : [];
+    if (ends.length && !(await ui.confirm(t("Remove the selected nodes ({}) from {}?", members.length, id), ends))) return;
+    await ui.api("PATCH", path, { drop_nodes: members });
+    done(t("Nodes removed from {}: {}", id, members.length));
+  });
+
   // The manager detects the file's character set, so it is sent as it is.
   async function upload(file, dryRun) {
     const type = /\.(ya?ml|json)$/i.test(file.name) ? "application/yaml" : "text/csv";
     return (
-      (await ui.api("PUT", `/api/v1/repository?dry_run=${dryRun}`, file, { "Content-Type": type })).reply.differences ??
+      (await ui.api("PUT", `/api/v1/repository?dry_run=${dryRun}&create_scopes=true`, file, { "Content-Type": type })).reply.differences ??
       []
     );
   }

@@ -8,12 +8,9 @@
     ariaLabel: t("Suggestions"),
   });
   const nouns = {
-    dashboards: "dashboard",
-    pages: "page",
     nodes: "node",
     scopes: "scope",
     monitors: "monitor",
-    jobs: "job unit",
   };
   let input,
     found = [],
@@ -74,7 +71,7 @@
           { id: `suggestion-${i}`, role: "option", onclick: () => choose(s) },
           ui.h("b", {}, s.name),
           ui.h("span", {}, s.detail),
-          kinds.length > 1 && ui.h("small", {}, t(nouns[s.kind] ?? s.kind)),
+          (s.noun || kinds.length > 1) && ui.h("small", {}, s.noun ?? t(nouns[s.kind] ?? s.kind)),
         ),
       ),
     );

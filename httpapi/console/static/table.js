@@ -57,6 +57,16 @@
   });
   document.addEventListener("renewed", () => forms().forEach(count));
 
+  // The manager sorts a list in the order that was last chosen in it; see orderOf in table.go.
+  document.addEventListener("click", ({ target }) => {
+    const link = target.closest(".sortable a");
+    if (!link) return;
+    const { pathname, searchParams } = new URL(link.href),
+      orders = new URLSearchParams(/(?:^|; )futago-sort=([^;]*)/.exec(document.cookie)?.[1]);
+    orders.set(pathname.replace(/^(\/monitors\/).*/, "$1") + (searchParams.get("kind") ?? ""), searchParams.get("sort"));
+    ui.setCookie("sort", orders);
+  });
+
   function filter(input) {
     const url = new URL(location);
     url.searchParams.delete("page");
