@@ -34,7 +34,7 @@ func (c *consoleSite) checkEdits() {
 	c.Click("[name=all]", "")
 	c.Click("#end-form button", "")
 	c.Click("#confirm button", "Yes")
-	c.See("#toasts", "Silences removed: 2")
+	c.See("#toasts", "Silences ended: 2")
 }
 
 // checkWall ends the sign-in. The wall must not keep its green cells.

@@ -11,7 +11,7 @@ import (
 // TestConsoleExceptions sets, lists and undoes the exceptions of one host.
 func TestConsoleExceptions(t *testing.T) {
 	c := newConsoleSite(t)
-	const node, data = "tok-web01", `#check-disk [data-key="/data"] button`
+	const node, data = "tok-web01", `#check-disk .item-menu:has([data-key="/data"])`
 	c.admin.monitorUsage(node, []futago.FacilityID{node}, func(string, int) float64 { return 95.2 })
 	c.admin.do(200, "PATCH", "monitors/cpu", `{"overrides":[{"on":"tok-web02","disabled":true}]}`)
 	cpu := c.admin.awaitAlerts("name=cpu", 1, (*alert.Alert).Open)[0]
@@ -24,10 +24,10 @@ func TestConsoleExceptions(t *testing.T) {
 		c.See("#exceptions", warning+"%")
 	}
 	c.Open(c.base + "/nodes/" + node)
-	c.Click(data, "Threshold")
+	c.Menu(data, "button", "Threshold")
 	setThreshold("/data", "97", "99")
 	c.admin.await("monitors/disk", `"overrides":[{"on":"tok-web01","key":"/data","thresholds":{"used_percent":{"warning":97,"critical":99,"recover":95}}}]`)
-	c.Click(data, "Ignore")
+	c.Menu(data, "button", "Ignore")
 	c.Click("#confirm button", "Yes")
 	c.See("#exceptions", "Ignored")
 	c.admin.await("monitors/disk", `{"on":"tok-web01","key":"/data","disabled":true}`)
@@ -35,7 +35,7 @@ func TestConsoleExceptions(t *testing.T) {
 	c.Open(fmt.Sprint(c.base, "/alerts/", cpu.ID))
 	c.See("#advice", "top")
 	c.Inspect("alert-exceptions")
-	c.Click(".head button", "Ignore")
+	c.Menu(".head", "button", "Ignore")
 	c.Click("#confirm button", "Yes")
 	c.admin.await("monitors/cpu", `"overrides":[{"on":"tok-web02","disabled":true},{"on":"tok-web01","thresholds":{"used_percent":{}}}]`)
 
@@ -85,7 +85,7 @@ func (c *consoleSite) checkWeeklyMaintenance() {
 	c.admin.await("calendars", `"time_zone":"Asia/Tokyo","rules":[{"days":["sat"],"hours":["23:00-25:30"]}]`)
 	c.admin.await("silences", `"on":["tok-web01"],"calendar":"weekly-`)
 	c.Click("#silences [data-calendar]", "Remove")
-	c.See("#toasts", "Removed the silence")
+	c.See("#toasts", "Ended the silence")
 	c.admin.await("calendars", "[]")
 }
 

@@ -99,7 +99,7 @@ func TestConsoleFirstHour(t *testing.T) {
 	c.seeExactly("#outcome .is", "ok")
 	c.Click("#save", "")
 	c.See("#uses", "/start")
-	c.Click(".checks [data-test]", "")
+	c.Menu(".checks td.n", "[data-test]", "")
 	c.See("#toasts", "web-page: ok")
 	for _, path := range []string{"monitors", "template-uses?node=team-wiki", "audit", "timeline"} {
 		reply, _ := c.admin.do(200, "GET", path, "")
@@ -108,8 +108,8 @@ func TestConsoleFirstHour(t *testing.T) {
 		}
 	}
 
-	c.Click(".nav a", "Status pages")
-	c.Click("#new", "")
+	c.Click("#add-anything", "")
+	c.Menu(".flows", "a", "Status page")
 	c.See("h1", "New status page")
 	c.Type("#form [name=name]", "public")
 	c.Click(".entry > button", "")
@@ -130,14 +130,14 @@ func TestConsoleFirstHour(t *testing.T) {
 	c.See("#second-manager", "futago setup join")
 
 	c.Open(c.base + "/nodes/team-wiki")
-	c.Click("#remove-node", "")
+	c.Menu("#health .head", "#remove-node", "")
 	c.See("#confirm", "Team wiki cannot be removed yet")
 	c.Click("#confirm a", "public")
 	c.Click("#remove", "")
 	c.Click("#confirm button", "Yes")
 	c.See("#toasts", "Removed public")
 	c.Open(c.base + "/nodes/team-wiki")
-	c.Click("#remove-node", "")
+	c.Menu("#health .head", "#remove-node", "")
 	c.Click("#confirm button", "Yes")
 	c.See("#toasts", "Removed Team wiki")
 	monitors, _ := c.admin.do(200, "GET", "monitors", "")

@@ -68,10 +68,10 @@ func (c *consoleSite) buildNet(dir string) {
 
 func (c *consoleSite) watchAndRerun(dir string) (session string) {
 	create := func(name string) { c.admin.s.must(os.WriteFile(filepath.Join(dir, name), nil, 0o600)) }
-	c.task("watch a running job", 3, func() {
+	c.task("watch a running job", 4, func() {
 		c.Click(".nav a", "Jobs")
 		c.Click(".units a", "close")
-		c.Click("button", "Start now")
+		c.startNow()
 		c.seeExactly("[data-run] pre", "読込 <b>")
 		create("go")
 		c.See(".progress", "0 of 3 jobs succeeded, 1 failed, 2 did not run")
@@ -84,15 +84,16 @@ func (c *consoleSite) watchAndRerun(dir string) (session string) {
 		c.Until("location.pathname.includes('" + session + "')")
 		c.See("pre.tail", "no rate")
 	})
-	c.task("find why a job failed, and rerun it", 5, func() {
+	c.task("find why a job failed, and rerun it in its session", 6, func() {
 		c.Click(".nav a", "Jobs")
 		c.Click(".nav a", "Sessions")
 		c.Click(".failure a", "load")
 		c.See("#chosen h2", "load failed (exit 3)")
 		c.See("#chosen pre", "no rate")
 		create("rate")
-		c.Click("#chosen summary", "Start again")
-		c.Click("button", "Start again: load")
+		c.Click("#chosen summary", "Steer this job")
+		c.Click("#chosen .grave summary", "Retry")
+		c.Click("button", "Retry: load")
 		c.See(".progress", "3 of 3 jobs succeeded")
 	})
 	c.Click(".attempts a", "n1")

@@ -60,7 +60,7 @@ func TestConsoleNamesAndRemovals(t *testing.T) {
 	c.See("#objects tr:has(a[href$=public])", "Status page for customers")
 
 	c.Open(c.base + "/nodes/" + id + "-2")
-	c.Click("#remove-node", "")
+	c.Menu("#health .head", "#remove-node", "")
 	c.seeExactly("#confirm li:has(a)", "It is taken off this status page: public")
 	c.See("#confirm details[open]", "closes these open alerts")
 	c.See("#confirm", "Its history stays. A new site or host with the ID "+id+"-2 continues it")
@@ -79,7 +79,7 @@ func TestConsoleNamesAndRemovals(t *testing.T) {
 	if strings.Contains(warnings, "without nodes") {
 		t.Errorf("a template's scope is warned about: %s", warnings)
 	}
-	c.Click("#remove-node", "")
+	c.Menu("#health .head", "#remove-node", "")
 	c.See("#confirm", "futago agents remove n1")
 	c.Inspect("remove-host")
 	c.Click("#confirm button", "Yes")
@@ -102,7 +102,7 @@ func (c *consoleSite) removeDisconnectedHost() {
 	c.See("#agent", "stopped-agent")
 	c.wantNone("#agent tr:nth-child(3)", "details that the agent has never reported")
 	c.inspectAll("disconnected-agent", "/nodes/store#tab-settings")
-	c.Click("#remove-node", "")
+	c.Menu("#health .head", "#remove-node", "")
 	c.See("#confirm", "futago agents remove stopped-agent")
 	c.Click("#confirm button", "Yes")
 	c.See("#toasts", "Removed store")

@@ -49,10 +49,11 @@ func (c *consoleSite) addMonitoringHistory() []string {
 	r.s.sendAs("osa-sw02", "Interface Gi0/2, changed state to down", r.at)
 	r.awaitAlerts("name=link", 2, (*alert.Alert).Open)
 	c.Open(fmt.Sprint(c.base, "/alerts/", link.ID))
-	c.Click("#alert-form button", "Resolve")
+	c.Menu("#alert-form", "button", "Resolve")
 	r.awaitAlerts("name=link", 1, (*alert.Alert).Open)
 	c.Open(c.base + "/")
 	return []string{
+		"/groups", "/lb", "/guests", "/dashboards", "/calendars", "/config?kind=displays", // the menu may leave these out
 		"/event-senders", "/wall", "/alerts?show=all&group=name", fmt.Sprint("/alerts/", disk.ID), fmt.Sprint("/alerts/", link.ID), fmt.Sprint("/events/", link.Event),
 		"/silences?on=OSAKA", "/nodes?scope=TOKYO", "/nodes/tok-web06", "/nodes/osa-sw02", "/monitors/disk?sort=-used_percent",
 		"/explore?metric=memory_used_percent&on=ROLE-WEB&top=7", "/dashboards/load", "/reports?by=check", "/reports?by=monitor", "/groups/managers",

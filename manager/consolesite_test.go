@@ -94,6 +94,20 @@ func (c *consoleSite) Click(selector, text string) {
 		.dispatchEvent(new MouseEvent('click', {bubbles: true, cancelable: true})), true)`, selector, text))
 }
 
+// Menu opens the menu of a heading, row or form, and clicks one of its items. That takes two clicks.
+func (c *consoleSite) Menu(within, item, text string) {
+	c.t.Helper()
+	c.Click(within+" [data-menu]:not(.badges)", "")
+	c.Click(":popover-open "+item, text)
+}
+
+// startNow starts the open unit, and agrees to its question.
+func (c *consoleSite) startNow() {
+	c.t.Helper()
+	c.Click("#start", "")
+	c.Click("#confirm button[value=yes]", "")
+}
+
 // Choose selects a value of a drop-down list, which takes two clicks.
 func (c *consoleSite) Choose(selector, value string) {
 	c.t.Helper()

@@ -102,7 +102,7 @@ func TestConsoleEditsOneSite(t *testing.T) {
 	c.See("#uses", "/gone")
 	outage := fmt.Sprint("/alerts/", c.admin.awaitAlerts("on=shop", 1, (*alert.Alert).Open)[0].ID)
 	c.inspectAll("first-alert", outage)
-	c.onFirstScreen("#alert .note", "410")
+	c.onFirstScreen("#alert h1", "410")
 	c.onFirstScreen(".diff .added", "/gone")
 	othersStay("a wrong URL")
 
@@ -138,7 +138,7 @@ func TestConsoleEditsOneSite(t *testing.T) {
 	c.admin.stores("monitors/web-page", "{{node.url}}")
 
 	c.Open(c.base + "/nodes/shop")
-	c.Click("#remove-node", "")
+	c.Menu("#health .head", "#remove-node", "")
 	c.seeExactly("#confirm li", "Its checks stop, and their alerts close.",
 		"Its history stays. A new site or host with the ID shop continues it, with its outages and availability.")
 	c.Click("#confirm button", "Yes")
@@ -226,7 +226,7 @@ func TestConsoleWorkOfAUnit(t *testing.T) {
 	c.Click("[data-unit=load] button", "Retry all")
 	c.Click("#confirm button", "Yes")
 	c.seeExactly(".unit-work b", "send")
-	c.Click("[data-unit=send] button", "Waive all")
+	c.Menu("[data-unit=send]", "button", "Waive all")
 	c.Click("#confirm button", "Yes")
 	c.See(".empty", "No work is unfinished")
 	loaded, err := os.ReadFile(dir + "/out/load")
@@ -245,7 +245,7 @@ func TestConsoleRepairsFromAnAlert(t *testing.T) {
 	fail := func(day string) {
 		c.Open(c.base + "/jobs/load")
 		c.Fill("[name=day]", day)
-		c.Click("button", "Start now")
+		c.startNow()
 		c.See("h1", "failed")
 		c.Open(fmt.Sprint(c.base, "/alerts/", c.admin.awaitAlerts("name=job-failed", 1, (*alert.Alert).Open)[0].ID))
 		c.See("#owed", day)
@@ -256,13 +256,13 @@ func TestConsoleRepairsFromAnAlert(t *testing.T) {
 	}
 	fail("2026-12-01")
 	c.Inspect("job-alert")
-	c.Click("#alert-form button", "Resolve")
+	c.Menu("#alert-form", "button", "Resolve")
 	c.See("#confirm", "gives up unfinished work (1)")
 	c.Click("#confirm button", "Yes")
 	done()
 	fail("2026-12-02")
-	c.Click("#owed summary", "Accept")
-	c.Click("#owed button", "Accept")
+	c.Menu("#owed", "summary", "Accept")
+	c.Click("#owed button[value=accept]", "Accept")
 	done()
 	fail("2026-12-03")
 	c.admin.s.must(os.Mkdir(dir+"/ok", 0o700))

@@ -35,7 +35,7 @@ func TestConsoleMonitoring(t *testing.T) {
 		c.See("output.selected", "12 selected")
 		c.Inspect("alerts-selected")
 		c.Click("#alert-form button", "Acknowledge")
-		c.See("#toasts", "Alerts updated: 12")
+		c.See("#toasts", "Acknowledged: 12")
 		c.See("#alerts", "No unhandled alerts")
 		c.admin.awaitAlerts("priority=critical", 12, isAcknowledged)
 	})
@@ -100,7 +100,7 @@ func TestConsoleMonitoring(t *testing.T) {
 
 func (c *consoleSite) offersToUndo(verbs string) {
 	c.t.Helper()
-	c.Until(fmt.Sprintf("[...document.querySelectorAll('#alert-form [value^=un]')].filter(e => e.checkVisibility()).map(e => e.value).join() === %q", verbs))
+	c.Until(fmt.Sprintf("[...document.querySelectorAll('#alert-form [value^=un]')].filter(e => getComputedStyle(e).display !== 'none').map(e => e.value).join() === %q", verbs))
 }
 
 // checkLists uses the filter and the actions on a selection.
@@ -123,7 +123,7 @@ func (c *consoleSite) checkLists() {
 	c.See("#toasts", "Nodes added to FRONT: 104")
 	c.admin.stores("scopes/FRONT", "osa-web35", "kept")
 
-	c.Click(".head button", "Import")
+	c.Menu(".head", "button", "Import")
 	c.Eval(`{ const d = new DataTransfer(); d.items.add(new File(["\ufeffid;platform\r\nnew1;linux\r\n"], "nodes.csv"));
 		Object.assign(document.querySelector("[name=file]"), {files: d.files}).dispatchEvent(new Event("change")) }`)
 	c.See("#import pre", "new1: added")
@@ -135,7 +135,7 @@ func (c *consoleSite) checkLists() {
 	c.Open(c.base + "/monitors?sort=name")
 	c.CompareNumbers()
 	c.Click("#pick-memory", "")
-	c.Click("#monitor-form button", "Disable")
-	c.See("#toasts", "Monitors updated: 1")
+	c.Click("#monitor-form button", "Pause")
+	c.See("#toasts", "Monitors paused: 1")
 	c.admin.await("monitors/memory", `"disabled":true`)
 }

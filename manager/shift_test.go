@@ -142,7 +142,7 @@ func TestConsoleShift(t *testing.T) {
 	b.Open(base + "/alerts?name=shop")
 	b.Click("input[name=alert]", "")
 	b.Click("#alert-form button", "Acknowledge")
-	b.See("#toasts", "Alerts updated: 1")
+	b.See("#toasts", "Acknowledged: 1")
 	b.Click(".segments a", "Handled")
 	b.See("#alerts", "acknowledged by mai")
 
@@ -159,6 +159,7 @@ func TestConsoleShift(t *testing.T) {
 
 	b.Open(base + "/jobs/repair")
 	b.Click("button", "Start now")
+	b.Click("#confirm button", "Yes")
 	b.Until("document.querySelectorAll('.net-graph a.good').length === 3 && document.querySelectorAll('.net-graph svg > path').length === 2")
 	var session, run string
 	s.must(json.Unmarshal([]byte(b.Eval("location.pathname")), &session))
@@ -211,6 +212,7 @@ func TestConsoleShift(t *testing.T) {
 	b.See("#status .note", "standby")
 	b.Open(base + "/jobs/repair")
 	b.Click("button", "Start now")
+	b.Click("#confirm button", "Yes")
 	b.See(".progress", "3 of 3 jobs succeeded")
 	b.Open(base + "/cluster")
 	b.Click("button", "End maintenance")

@@ -23,9 +23,11 @@ var flows = []flow{
 	{"host", "Linux host", "server", "nodes monitors dependencies", "nodes", "An agent is a small program on the host that reports its CPU, memory and disks. After you save, you get the command that installs it."},
 	{"windows", "Windows host", "monitor", "nodes monitors dependencies", "nodes", "Windows is monitored over WinRM. After you save, you can also install an agent."},
 	{"switch", "SNMP device", "network", "nodes monitors dependencies", "nodes", "A switch, router or other device that answers SNMP."},
+	{"ping", "Ping or port", "activity", "nodes monitors dependencies", "", "Checks that a device answers ping, or that a TCP port accepts connections."},
+	{"cron", "Cron job", "calendar", "nodes monitors", "", "Alerts if a job that runs elsewhere fails, or does not report in time. After you save, you get the line for its crontab."},
 	{"subnet", "Subnet", "radar", "discoveries", "discoveries", "Finds hosts and proposes what to monitor. You choose which of them to add."},
 	{"template", "Ready-made checks", "copy", "monitors", "", "A template is a ready-made set of checks. Apply one to sites or hosts (nodes) that you have added, or to a group of them (a scope)."},
-	{"check", "Other check", "activity", "monitors", "monitors", "One check at an interval, on a node or on each node of a scope."},
+	{"check", "Other check", "list", "monitors", "monitors", "One check at an interval, on a node or on each node of a scope."},
 	{"job", "Scheduled command", "clock", "jobs triggers", "", "Runs one command on a host, as a line of a crontab does, and alerts if it fails."},
 	{"mail", "Mail or chat", "mail", "channels", "channels", "A channel is where alerts are sent, and a route decides which alerts it gets. Test sends a message without saving."},
 	{"use", "Edit", "", "monitors", "", "An empty field uses the default."},
@@ -49,6 +51,9 @@ func (c *console) addPage(w http.ResponseWriter, r *http.Request, who Caller) er
 	b := formBody{About: f.about, Scripts: formScripts("enrolment.js", "uses.js", "account.js", "add.js")}
 	if f.Name == "job" {
 		b.Scripts = formScripts("addjob.js")
+	}
+	if f.Name == "ping" || f.Name == "cron" {
+		b.Scripts = formScripts("callurl.js", "addtask.js")
 	}
 	if f.kind != "" {
 		b.formData = c.formOf(w, r, who, f.kind)

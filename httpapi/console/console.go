@@ -221,7 +221,7 @@ type handler func(w http.ResponseWriter, r *http.Request, who Caller) error
 func (c *console) member(h handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		chooseLanguage(w, r)
-		w.Header().Set(zoneHeader, c.localNow(r).Location().String())
+		chooseZone(w, r)
 		if r.Method == http.MethodGet && encoding.AcceptsGzip(r) {
 			w = compressible{w}
 		}

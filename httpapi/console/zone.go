@@ -2,6 +2,7 @@ package console
 
 import (
 	"bytes"
+	"net/http"
 	"strings"
 	"time"
 
@@ -24,6 +25,12 @@ var (
 
 // zoneHeader carries the reader's zone to [console.write], as languageHeader does the language.
 const zoneHeader = "Futago-Zone"
+
+func chooseZone(w http.ResponseWriter, r *http.Request) {
+	if cookie, err := r.Cookie(zoneCookie); err == nil {
+		w.Header().Set(zoneHeader, cookie.Value)
+	}
+}
 
 // marking returns a way to render facts that marks their times.
 func marking(language *fact.Language, render func(*fact.Language, *futago.Fact) string) func(*futago.Fact) string {

@@ -8,6 +8,7 @@ const shared = {
   ui: "console.js",
   errorText: "console.js",
   accountPart: "account.js",
+  crontabLine: "callurl.js",
   jobFields: "editor-fields.js",
   jobModel: "editor-model.js",
   enrolment: "enrolment.js",

@@ -10,8 +10,8 @@
       key: "cron",
       type: "string",
       label: t("Schedule"),
-      example: "0 2 * * *",
-      help: t("Minute, hour, day of the month, month and day of the week."),
+      example: "02:00",
+      help: t("A time of day for every day, or the five fields of a crontab."),
     },
     { key: "time_zone", type: "string", label: t("Time zone") },
     { key: "user", type: "string", label: t("Run as user") },
@@ -24,6 +24,8 @@
   async function save() {
     const addition = page.form.read(true);
     page.checkName("name", addition.name);
+    const [daily, hour, minute] = /^(\d\d?):(\d\d)$/.exec(addition.cron?.normalize("NFKC").trim()) ?? [];
+    if (daily) addition.cron = `${Number(minute)} ${Number(hour)} * * *`;
     const { reply } = await page.call("POST", "job-additions", addition).catch((e) => {
       throw e.status === 409 ? page.fieldError("name", "{} exists already. Choose another name.", addition.name) : e;
     });

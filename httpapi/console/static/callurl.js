@@ -1,4 +1,33 @@
 "use strict";
+// crontabLine returns the element with the line that reports a job's result, from the reply that has created its URL.
+function crontabLine({ urls, path }, schedule, command) {
+  const { h } = ui,
+    request = (url) => `curl -fsS --retry 5 --cacert /etc/futago-ca.crt -o /dev/null ${url}/$s`;
+  const requests = (urls?.length ? urls : [location.origin + path]).map(request).join(" || "),
+    line = [schedule, `${command || "COMMAND"}; s=$?; ${requests}`].filter(Boolean).join(" "),
+    copy = h("button", { type: "button", className: "quiet small" }, ui.icon("copy"), t("Copy"));
+  copy.dataset.copy = "call-line";
+  return h(
+    "div",
+    { id: "crontab" },
+    h(
+      "p",
+      {},
+      t(
+        schedule
+          ? "Put this line into the crontab. It is shown only once."
+          : "Have the scheduler run this line. It is shown only once.",
+      ),
+    ),
+    h("div", { className: "commands" }, h("pre", { id: "call-line", tabIndex: 0 }, line), copy),
+    h(
+      "p",
+      { className: "sub" },
+      t("The host also needs pki/ca.crt from a manager's data directory, as /etc/futago-ca.crt."),
+    ),
+  );
+}
+
 // Creates the URL of a call monitor. The managers keep only its hash, so it is shown once.
 ui.submits(document.getElementById("call-form"), async (f) => {
   const path = `/api/v1/monitors/${encodeURIComponent(f.monitor.value)}/url`,
@@ -16,4 +45,6 @@ ui.submits(document.getElementById("call-form"), async (f) => {
     hidden: false,
     textContent: (urls?.length ? urls : [location.origin + own]).join("\n"),
   });
+  document.getElementById("crontab")?.remove();
+  document.getElementById("call-urls").after(crontabLine(created.reply, f.cron.value));
 });

@@ -37,7 +37,10 @@
     async channels(channel) {
       await call("POST", "channel-tests", channel).catch((e) => {
         throw /does not offer STARTTLS/.test(e.message)
-          ? page.fieldError("mail.security", "The server does not offer STARTTLS. Enable it there, or choose none to send unencrypted.")
+          ? page.fieldError(
+              "mail.security",
+              "The server does not offer STARTTLS. Enable it there, or choose none to send unencrypted.",
+            )
           : e;
       });
       return [

@@ -27,7 +27,10 @@
   }
   const places = () => f.on.value.split(/[\s,]+/).filter(Boolean);
   const matchers = () => places().flatMap((id) => ["node", "scope"].map((label) => `{${label}=${JSON.stringify(id)}}`));
-  const asQuery = () => matchers().map((m) => panel.metric + m).join(" or ") || panel.metric;
+  const asQuery = () =>
+    matchers()
+      .map((m) => panel.metric + m)
+      .join(" or ") || panel.metric;
 
   $("modes").onclick = ({ target }) => {
     promQL = target.value === "query";

@@ -69,6 +69,34 @@
     ui.refresh();
   });
 
+  // plannedSteps resolves to what a start with the form's values would run where, as the unit's page words it.
+  async function plannedSteps(form) {
+    const most = 12,
+      values = [...new FormData(form)].filter(([name]) => !/^(key$|next$|at$|secret\.)/.test(name));
+    const reply = await fetch(`${form.getAttribute("action")}?${new URLSearchParams(values)}`).catch(() => {
+      throw new Error(t("The manager did not respond."));
+    });
+    const plan = new DOMParser().parseFromString(await reply.text(), "text/html").getElementById("plan");
+    const steps = [...(plan?.querySelectorAll("tbody tr:not(.off)") ?? [])]
+      .map((row) => [...row.cells].slice(1, 4).map((cell) => cell.textContent.trim()))
+      .filter(([, nodes, what]) => nodes || what)
+      .map(([job, nodes, what]) => (nodes ? t("{} on {}: {}", job, nodes, what) : `${job}: ${what}`));
+    return [
+      plan?.querySelector(".note")?.textContent,
+      ...steps.slice(0, most),
+      steps.length > most && t("{} more are not shown.", steps.length - most),
+    ].filter(Boolean);
+  }
+
+  $("start")?.form.addEventListener("submit", (event) => {
+    const { target: form, submitter } = event;
+    if (submitter !== $("start")) return;
+    const unit = decodeURIComponent(form.getAttribute("action").split("/").at(-1));
+    ui.send(event, async () => {
+      if (await ui.confirm(t("Start {} now?", unit), await plannedSteps(form))) await ui.post(form, submitter);
+    });
+  });
+
   main.addEventListener("click", (event) => {
     const data = event.target.closest("button")?.dataset ?? {},
       link = event.target.closest("#session a[href^='?job=']");

@@ -22,7 +22,11 @@
   ui.menu = (...items) => {
     if (!items.some(Boolean)) return [];
     const label = t("More actions"),
-      button = ui.h("button", { type: "button", className: "quiet small", ariaLabel: label, title: label }, ui.icon("ellipsis"));
+      button = ui.h(
+        "button",
+        { type: "button", className: "quiet small", ariaLabel: label, title: label },
+        ui.icon("ellipsis"),
+      );
     button.dataset.menu = "";
     return [button, ui.h("span", { className: "menu-items", popover: "auto" }, ...items)];
   };

@@ -151,7 +151,11 @@
       );
     const daily = /^\d\d?:\d\d$/.test(text),
       at = ui.parseTime(daily ? `${ui.formatTime(start).slice(0, 10)} ${text}` : text);
-    if (!at) throw fieldError(input.name, t("Write a time such as {}, 23:00, or a duration such as 2h.", ui.formatTime(start)));
+    if (!at)
+      throw fieldError(
+        input.name,
+        t("Write a time such as {}, 23:00, or a duration such as 2h.", ui.formatTime(start)),
+      );
     if (daily && at <= start) at.setDate(at.getDate() + 1);
     return at;
   }
@@ -159,7 +163,8 @@
     const now = new Date(ui.now()),
       from = f.from.value.trim() ? moment(f.from, now) : now,
       until = moment(f.until, from);
-    if (until <= Math.max(from, now)) throw fieldError("until", t("The end must be in the future, and after the beginning."));
+    if (until <= Math.max(from, now))
+      throw fieldError("until", t("The end must be in the future, and after the beginning."));
     return [from, until];
   }
   // weeklyCalendar reads the form's days and hours. An end before the beginning is on the next day.
@@ -245,7 +250,8 @@
   }
   const silence = $("#silence-form");
   silence?.addEventListener("input", previewSilence, true);
-  if (silence?.dataset.edit) editSilence(silence.dataset.edit).catch(async (e) => ui.toast(await errorText(e.message), "bad"));
+  if (silence?.dataset.edit)
+    editSilence(silence.dataset.edit).catch(async (e) => ui.toast(await errorText(e.message), "bad"));
   else if (silence) previewSilence();
   ui.submits(silence, async (f) => {
     await ui.resolveNodes(f.on); // its text may come from the page's address
@@ -253,7 +259,8 @@
     const on = f.on.value.split(/[\s,]+/).filter(Boolean),
       alerts = f.name.value.split(/[\s,]+/).filter(Boolean);
     const namedNone = edited && !edited.shown.on && !edited.shown.name; // it selects by other fields
-    if (!on.length && !alerts.length && !namedNone) throw fieldError("on", t("Choose a node, a scope or an alert name."));
+    if (!on.length && !alerts.length && !namedNone)
+      throw fieldError("on", t("Choose a node, a scope or an alert name."));
     const store = edited ? saveSilence : f.repeat?.value ? silenceWeekly : silenceOnce;
     const said = await store(f, {
       on,
@@ -341,10 +348,12 @@
       path = objectPath("scopes", id),
       ids = new Set(await selected(nodes));
     const members = ((await ui.api("GET", path)).reply.nodes ?? []).filter((node) => ids.has(node));
-    if (!members.length) throw fieldError("scope", t("Scope {} lists none of these nodes. They may be in a scope below it.", id));
+    if (!members.length)
+      throw fieldError("scope", t("Scope {} lists none of these nodes. They may be in a scope below it.", id));
     const { warning } = await ui.api("PATCH", `${path}?dry_run=true`, { drop_nodes: members });
     const ends = warning ? await Promise.all(ui.warnings(warning).map((w) => errorText(w))) : [];
-    if (ends.length && !(await ui.confirm(t("Remove the selected nodes ({}) from {}?", members.length, id), ends))) return;
+    if (ends.length && !(await ui.confirm(t("Remove the selected nodes ({}) from {}?", members.length, id), ends)))
+      return;
     await ui.api("PATCH", path, { drop_nodes: members });
     done(t("Nodes removed from {}: {}", id, members.length));
   });
@@ -353,8 +362,8 @@
   async function upload(file, dryRun) {
     const type = /\.(ya?ml|json)$/i.test(file.name) ? "application/yaml" : "text/csv";
     return (
-      (await ui.api("PUT", `/api/v1/repository?dry_run=${dryRun}&create_scopes=true`, file, { "Content-Type": type })).reply.differences ??
-      []
+      (await ui.api("PUT", `/api/v1/repository?dry_run=${dryRun}&create_scopes=true`, file, { "Content-Type": type }))
+        .reply.differences ?? []
     );
   }
   $("#import [name=file]")?.addEventListener(

@@ -63,7 +63,10 @@
     if (!link) return;
     const { pathname, searchParams } = new URL(link.href),
       orders = new URLSearchParams(/(?:^|; )futago-sort=([^;]*)/.exec(document.cookie)?.[1]);
-    orders.set(pathname.replace(/^(\/monitors\/).*/, "$1") + (searchParams.get("kind") ?? ""), searchParams.get("sort"));
+    orders.set(
+      pathname.replace(/^(\/monitors\/).*/, "$1") + (searchParams.get("kind") ?? ""),
+      searchParams.get("sort"),
+    );
     ui.setCookie("sort", orders);
   });
 

@@ -8,6 +8,10 @@ for (const explanation of document.querySelectorAll("[data-term]")) {
   const label = t("Dismiss this explanation");
   explanation.hidden = localStorage.getItem(key) !== null;
   explanation.append(
-    ui.h("button", { type: "button", className: "bare small", ariaLabel: label, title: label, onclick: dismiss }, ui.icon("x")),
+    ui.h(
+      "button",
+      { type: "button", className: "bare small", ariaLabel: label, title: label, onclick: dismiss },
+      ui.icon("x"),
+    ),
   );
 }

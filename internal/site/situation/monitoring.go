@@ -137,17 +137,34 @@ func (s *Site) monitorSilences(name string) []Condition {
 		return nil
 	}
 	var found coverers
-	names, whole := []string{name}, true
+	names, checked, silenced := []string{name}, 0, 0
+	wholeNodes := map[*silence]int{}
 	for _, node := range s.nodes.Nodes(m.On) {
 		n, visible := s.silences.own.Node(node)
-		if !visible || n.Unmanaged {
+		if _, enabled := m.ForNode(s.nodes, node); !visible || n.Unmanaged || !enabled {
 			continue
 		}
 		found.whole = false
 		for _, x := range slices.Concat(s.silences.placedOn(s.nodes, node), s.silences.unplaced) {
-			found.add(x, x.Coverage(s.nodes, alert.Possible{Node: node, Names: names}))
+			c := x.Coverage(s.nodes, alert.Possible{Node: node, Names: names})
+			found.add(x, c)
+			if c == alert.CoversAll {
+				wholeNodes[x]++
+			}
 		}
-		whole = whole && (found.whole || !s.checks(m, node) && !m.Disabled)
+		checked++
+		if found.whole {
+			silenced++
+		}
 	}
+	// Silences of some nodes each count as whole only if it takes all of them.
+	if slices.Contains(slices.Collect(maps.Values(wholeNodes)), checked) {
+		for x, n := range wholeNodes {
+			if n < checked {
+				found.best[x] = alert.CoversSome
+			}
+		}
+	}
+	whole := silenced == checked
 	return found.conditions(whole, func(x *silence) []string { return x.besides(x.Alerts, name) })
 }

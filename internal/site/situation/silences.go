@@ -119,7 +119,7 @@ func (x *silences) add(s *silence) {
 	}
 }
 
-// placedOn returns the silences that name a node or one of its scopes. It may repeat one.
+// placedOn returns the silences that name a node or one of its scopes.
 func (x *silences) placedOn(nodes *repository.Index, node futago.FacilityID) []*silence {
 	if len(x.byPlace) == 0 {
 		return nil
@@ -128,7 +128,8 @@ func (x *silences) placedOn(nodes *repository.Index, node futago.FacilityID) []*
 	for _, scope := range nodes.ScopesOf(node) {
 		list = append(list, x.byPlace[scope]...)
 	}
-	return list
+	slices.SortFunc(list, func(a, b *silence) int { return cmp.Compare(a.Name, b.Name) })
+	return slices.Compact(list)
 }
 
 // maxSilences is how many silences one object's conditions have.

@@ -108,10 +108,13 @@ func (b *Browser) Call(method, params string) json.RawMessage {
 	for {
 		var m struct {
 			ID            int
+			Method        string
 			Result, Error json.RawMessage
 		}
 		b.must(websocket.JSON.Receive(b.ws, &m))
 		switch {
+		case m.Method == "Page.javascriptDialogOpening": // a form with an edit asks before the test leaves it
+			b.must(websocket.Message.Send(b.ws, `{"id":0,"method":"Page.handleJavaScriptDialog","params":{"accept":true}}`))
 		case m.ID != b.id:
 		case m.Error == nil:
 			return m.Result

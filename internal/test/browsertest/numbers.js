@@ -62,6 +62,17 @@ async function compareNumbers(pages) {
     name.remove();
   }
 
+  // So is each situation, which is the same on every page.
+  for (const e of all(".situation")) {
+    if (e.dataset.of) {
+      const { conditions } = (await get(`${e.dataset.of}?situation=true`)).situation;
+      const word = (c) => `${c.partly ? "partly " : ""}${c.is}`.replace("maintenance", "in maintenance");
+      same(`conditions of ${e.dataset.of}`, all(".condition .is", e).map((is) => is.dataset.is), conditions.map(word));
+      same(`ends of ${e.dataset.of}`, all(".ends time", e).map((at) => Date.parse(at.dateTime)), flat(conditions.map((c) => c.until)).map(Date.parse));
+    }
+    e.remove();
+  }
+
   const routes = pages({ all, get, numbers, texts, times, same, seconds, local, plots, now, fixed: claim });
   for (const [route, check] of Object.entries(routes)) {
     const match = new RegExp(`^(?:${route.replaceAll("ID", "([^/]+)")})$`).exec(decodeURIComponent(location.pathname));

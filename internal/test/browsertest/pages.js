@@ -77,19 +77,37 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
     }));
   }
 
+  // everyEntry reads all pages, because the console counts a request as one entry, and the API each of its objects.
+  async function everyEntry(filter) {
+    const q = new URLSearchParams(filter), entries = [];
+    for (q.set("limit", 1000); ;) {
+      const page = await get(`timeline?${q}`);
+      entries.push(...page.entries);
+      if (!page.older) return entries;
+      q.set("from", page.from);
+      q.set("to", page.older);
+    }
+  }
   // timeline compares each row with its entry. The numbers in a row are the entry's own texts.
   // An alert's page and a hand-over reorder their entries and fold repeats, so each of their rows is matched by its time and texts.
-  async function timeline(filter, reordered) {
-    const { entries } = await get(`timeline?${filter}`), rows = all(".timeline tbody tr:has(time)");
-    const texts = (e) => [e.kind !== "failover" && e.state?.replace("removed", ""), e.node, e.subject, e.text?.split("\n")[0].slice(0, 200), ...e.diff ?? []].filter(Boolean);
-    const lacks = (row, e) => texts(e).filter((text) => !row?.textContent.includes(text.slice(0, 200)));
+  // The changes of one request share a row. An alert's page has only the related entries, and all of its own.
+  async function timeline(filter, reordered, related) {
+    const rows = all(".timeline tbody tr:has(time)"), isChange = (e) => e.subject?.includes("/") && ["added", "changed", "removed"].includes(e.state) && ["change", "silence"].includes(e.kind) || e.kind === "change";
+    const listed = await everyEntry(filter), limit = Number(new URLSearchParams(filter).get("limit")) || Infinity;
+    const entries = [...Map.groupBy(listed, (e) => isChange(e) ? `${e.at} ${e.who}` : e).values()].map((parts) => isChange(parts[0]) ? { ...parts[0], parts } : parts[0]).slice(0, limit);
+    const ownText = (e) => e.text?.split("\n")[0].replace("withheld: no route matches", "Nobody was notified").replace(/; (still owed|did not run|retry it|see futago).*/, "").slice(0, 200);
+    const ofPart = (e, i) => [e.subject, ...i < 100 && e.diff?.slice(1) || []];
+    const texts = (e) => (e.parts ? [e.who, ...e.parts.toReversed().flatMap(ofPart)] : [e.kind !== "failover" && e.state?.replace("removed", ""), e.node, e.subject, ownText(e)]).filter(Boolean);
+    const shownParts = (row, e) => related && e.parts ? { ...e, parts: e.parts.filter((p) => words(".change > :first-child", row).includes(p.subject)) } : e;
+    const lacks = (row, e) => texts(row ? shownParts(row, e) : e).filter((text) => !row?.textContent.includes(text.slice(0, 200)));
     const entryOf = (row) => entries.find((e) => +new Date(e.at) === Date.parse(row.querySelector("time").dateTime) && !lacks(row, e).length) ?? {};
     const shown = reordered ? rows.map(entryOf) : entries.slice(0, 100);
     const routine = (e) => e.kind === "log" || e.kind === "job" && ["succeeded", "exit 0"].includes(e.state);
     const count = new Set(entries.map((e) => reordered && routine(e) ? JSON.stringify([e.kind, e.node, e.subject, e.state, e.text]) : e)).size;
     same("important rows among the rest", all(".timeline tr:not(:has(time)) ~ :is(.own, .kind-note, .kind-change, .kind-silence)").length, 0);
-    const paged = location.pathname === "/timeline" && count > 100;
-    if (reordered && !paged) same("entries, with the folded ones", sum(rows.map((row) => 1 + parseInt(row.querySelector(".more > .sub")?.textContent ?? 0))), entries.length);
+    const paged = location.pathname === "/timeline" && count > 100, standsFor = (row) => 1 + parseInt(row.querySelector(".more > .sub")?.textContent ?? 0);
+    if (related) same("entries but changes, with the folded ones", sum(rows.filter((row) => !row.querySelector(".request")).map(standsFor)), entries.filter((e) => !e.parts).length);
+    else if (reordered && !paged) same("entries, with the folded ones", sum(rows.map(standsFor)), entries.length);
     times(".timeline td:first-child", shown.map((e) => e.at));
     same("texts that the timeline lacks", shown.flatMap((e, i) => lacks(rows[i], e)), []);
     fixed(".timeline td:not(:first-child)");
@@ -100,8 +118,8 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
   const outputSizes = (run) => [run.result?.stdout.size || null, run.result?.stderr.size || null];
   async function jobDetail(j) {
     const runs = await each(j.runs ?? [], (r) => get(`runs/${r.run}`)), earlier = await each(all(".attempts a[href^='/runs']"), (a) => get(a.pathname.slice(1)));
-    times(".session-view dl", j.queued_at, j.started_at, j.ended_at);
-    numbers(".session-view dd", took(j), j.status && (j.value ?? 0), j.times > 1 && j.times);
+    times(".session-view dl", j.queued_at, j.began_at ?? j.started_at, j.ended_at);
+    numbers(".session-view dd", between(j.started_at, j.began_at) >= 2 && between(j.started_at, j.began_at), took(j), j.status && (j.value ?? 0), j.times > 1 && j.times);
     numbers(".run :is(.is, .bar .sub, figcaption)", runs.map((r) => [r.result.exit_code, between(r.granted_at, r.ended_at), outputSizes(r)]));
     times(".attempts", earlier.map((r) => r.batch.ordered_at));
     numbers(".attempts :is(.is, .sub)", earlier.map((r) => [r.result.exit_code, between(r.granted_at, r.ended_at)]), j.jobs?.map(exitOf));
@@ -130,6 +148,7 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       await get("status");
       if (all("#unhandled a").length) numbers("#unhandled", unhandled(await alerts() ?? []).length);
       const rows = await each(all("[id^=alert-row-]"), (row) => get(`alerts/${row.id.slice(10)}`));
+      if (rows.length) await get("monitor-status?limit=1000"); // a row has its latest value
       times("table.alerts", rows.map((a) => a.since));
       if (query.has("resolved")) numbers(".handling", rows.map((a) => between(a.since, a.changed_at)));
     },
@@ -139,6 +158,10 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       numbers("#unhandled, #alerts h2", unhandled(open).length, unhandled(open).length);
       numbers(".stat b", byPriority(open), open.length - unhandled(open).length, nodes[3], sum(nodes), failed, events.length / 5);
       rest(unhandled(open), 12);
+      const silenced = (await get("silences")).filter((s) => !s.subject && !(Date.parse(s.from) > now) && Date.parse(s.until) > now);
+      numbers("#silenced h2", silenced.length || null);
+      same("ends of no silence", all("#silenced time").filter((e) => !silenced.some((s) => Date.parse(s.until) === Date.parse(e.dateTime))).length, 0);
+      fixed("#silenced time");
       for (const type of ["disk", "cpu", "memory"]) {
         const top = (await usage(type)).slice(0, 5);
         texts(`#top-${type} li a`, top.map((u) => u.node));
@@ -162,13 +185,14 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
     async "/alerts/ID"(id) {
       const a = await get(`alerts/${id}`);
       await get("nodes");
+      if (a.exceeded?.length) await statuses(); // its heading has the latest value
       numbers(".crumbs, .facts a[href^='/events']", a.id, a.event);
       if (all("[data-closed]").length) numbers("#alert .head > .sub", between(a.since, a.changed_at));
       times("#alert, .facts", a.since, a.since);
       fixed("#advice");
-      await timeline(`alert=${id}`, true);
+      await timeline(`alert=${id}`, true, true);
       const rows = all(".timeline tr").map((row) => row.textContent);
-      same("the last change is not in the timeline", fixed("#last-change :is(time, .diff)").filter((text) => !rows.some((row) => row.includes(text))), []);
+      same("the last change is not in the timeline", fixed("#last-change :is(time, .body)").filter((text) => !rows.some((row) => row.includes(text))), []);
       await bars();
       if (a.source === "monitor") await graphs(a.node);
     },
@@ -192,8 +216,9 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       numbers(".segments .count", sum(counts), counts.filter(Boolean));
       const results = await statuses();
       const response = (id) => base("latency_ms", results.filter((s) => s.node === id).flatMap((s) => s.items.map((i) => valueOf(i, "latency_ms"))).filter((v) => v != null).sort((a, b) => b - a)[0]);
-      const problems = all(".nodes .problem a").map((a) => [a.textContent, open.find((x) => a.pathname === `/alerts/${x.id}`)?.message]);
-      same("problems that are not their alerts' messages", problems.filter(([text, message]) => !message?.includes(text.replace(/…$/, ""))), []);
+      const problems = all(".nodes .problem a").map((a) => [a.textContent, open.find((x) => a.pathname === `/alerts/${x.id}`)]);
+      const latest = (a) => a?.exceeded?.length && results.find((s) => s.monitor === a.name && s.node === a.node)?.items.find((i) => i.key === a.key)?.message;
+      same("problems that are not their alerts' messages", problems.filter(([text, a]) => !(latest(a) || a?.message)?.includes(text.replace(/…$/, ""))), []);
       fixed(".nodes :is(.problem, .address)");
       await uptime();
       numbers(".nodes td:is(.n, .usage)", words(".nodes .main a").map((id) => [open.filter((a) => a.node === id).length || null, response(id), columns.map((c) => c.find((u) => u.node === id)?.used)]));
@@ -300,7 +325,8 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
     async "/sessions/ID"(id) {
       const s = await get(`sessions/${id}`), jobs = tree(s.whole), leaves = jobs.filter((j) => !j.jobs), ran = leaves.filter((j) => j.reason === "ran");
       const count = (status) => ran.filter((j) => j.status === status).length, chosen = jobs.find((j) => j.job === all("#chosen")[0]?.dataset.job);
-      times(".head, .tree", s.started_at, jobs.map((j) => j.started_at));
+      times(".head, .tree", s.started_at, jobs.map((j) => j.began_at ?? j.started_at));
+      fixed("#owed td"); // the page of all work has the same table
       numbers(".head, .tree", took(s.whole), jobs.map((j) => [exitOf(j), took(j)]));
       numbers(".progress", count("normal"), leaves.length, count("abnormal") || null, count("warning") || null, leaves.length - ran.length || null, jobs.map(exitOf));
       numbers("#chosen h2, .net-graph", chosen && exitOf(chosen), jobs.map(exitOf));
