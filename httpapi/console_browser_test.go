@@ -71,7 +71,7 @@ func TestSessionInABrowser(t *testing.T) {
 	b.open(s.URL + "/sessions/n1/jobs/dump")
 	b.until("document.title", "dump n1 – Futago a")
 	b.until(`document.querySelector('button[value="start"]').checkVisibility()`, "false")
-	b.eval(`document.querySelector('.operate details summary').click()`)
+	b.eval(`document.querySelector('.operate .grave summary').click()`)
 	b.until(`document.querySelector('button[value="start"]').checkVisibility()`, "true")
 
 	// Nor one key: Enter in a field would press the first button.

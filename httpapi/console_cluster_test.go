@@ -95,7 +95,7 @@ func TestConsole_Schedule(t *testing.T) {
 	f.triggers = []futago.Trigger{{Name: "poll", Start: futago.JobStart{Unit: "poll"}, Schedule: &futago.Schedule{Cron: "* * * * *"}}}
 	f.triggers = append(f.triggers, futago.Trigger{Name: "off", Start: futago.JobStart{Unit: "off"}, Schedule: &futago.Schedule{Cron: "5 22 * * *"}})
 	got := s.page(t, "/schedule?days=999")
-	wantOrder(t, got, `href="/schedule?days=31&amp;from=2026-12-23T03%3A00%3A00Z"`, `href="/sessions/s1"`, "* * * * *", ">300+<", "daily at 22:05", "UTC", `href="/jobs/poll?at=2026-11-22T03%3a00%3a00Z#plan"`, "will not run")
+	wantOrder(t, got, `href="/schedule?days=31&amp;from=2026-12-23T03%3A00%3A00Z"`, `href="/sessions/s1"`, "daily at 22:05", "UTC", "* * * * *", ">300+<", `href="/jobs/poll?at=2026-11-22T03%3a00%3a00Z#plan"`, "will not run")
 	wantHarmless(t, "/schedule", got)
 	if n := strings.Count(got, "#plan"); n != 6 {
 		t.Errorf("%d starts, want 3 of each trigger", n)

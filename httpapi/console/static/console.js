@@ -138,8 +138,11 @@ const ui = (() => {
   }
   document.addEventListener("submit", (e) => {
     const changes = e.target.getAttribute("method") === "post" && e.target.elements.key && !e.submitter?.hasAttribute("formaction");
-    if (changes && !e.defaultPrevented) send(e, () => post(e.target, e.submitter));
-    if (e.defaultPrevented || !ui.hasUnresolved(e.target)) return;
+    // A button may have a function asks, which resolves to whether the reader agrees.
+    if (changes && !e.defaultPrevented) send(e, async () => (await e.submitter?.asks?.() ?? true) && post(e.target, e.submitter));
+    if (e.defaultPrevented) return;
+    if (e.target.method !== "dialog") ui.forgetEdits(e.target); // the browser sends it
+    if (!ui.hasUnresolved(e.target)) return;
     e.preventDefault(); // a filter is sent once its nodes have their IDs
     ui.resolveTyped(e.target).then(() => e.target.requestSubmit(e.submitter));
   });
@@ -262,5 +265,5 @@ const ui = (() => {
   if (sessionStorage.getItem("flash")) toast(sessionStorage.getItem("flash"));
   sessionStorage.removeItem("flash");
 
-  return { h, send, post, setCookie, icon, colour, api, temporarily, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, signedOut, confirm, inform, warnings, exactQuantity, formatSecond, byteSteps };
+  return { h, setCookie, icon, colour, api, temporarily, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, signedOut, confirm, inform, warnings, exactQuantity, formatSecond, byteSteps };
 })();

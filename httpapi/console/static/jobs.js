@@ -88,14 +88,8 @@
     ].filter(Boolean);
   }
 
-  $("start")?.form.addEventListener("submit", (event) => {
-    const { target: form, submitter } = event;
-    if (submitter !== $("start")) return;
-    const unit = decodeURIComponent(form.getAttribute("action").split("/").at(-1));
-    ui.send(event, async () => {
-      if (await ui.confirm(t("Start {} now?", unit), await plannedSteps(form))) await ui.post(form, submitter);
-    });
-  });
+  const start = $("start");
+  if (start) start.asks = async () => ui.confirm(t("Start {} now?", start.dataset.unit), await plannedSteps(start.form));
 
   main.addEventListener("click", (event) => {
     const data = event.target.closest("button")?.dataset ?? {},

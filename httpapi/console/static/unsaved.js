@@ -3,7 +3,7 @@
   const guarded = "#form form, #trigger, #silence-form, main form[method=post]:not(.selection), dialog form",
     edited = new Set();
   const unsaved = () => [...edited].some((form) => form.isConnected && form.checkVisibility() && !form.ariaBusy);
-  ui.forgetEdits = () => edited.clear();
+  ui.forgetEdits = (form) => (form ? edited.delete(form) : edited.clear());
 
   document.addEventListener(
     "input",
@@ -12,8 +12,6 @@
     },
     true,
   );
-  // The browser sends a form itself unless a script has prevented that.
-  addEventListener("submit", (e) => e.defaultPrevented || edited.delete(e.target));
   document.addEventListener("close", ({ target }) => edited.delete(target.querySelector("form")), true);
   addEventListener("beforeunload", (e) => unsaved() && e.preventDefault());
 
