@@ -46,8 +46,16 @@ func (b *alertBody) RunbookIsLink() bool {
 	return (strings.HasPrefix(b.Runbook, "https://") || strings.HasPrefix(b.Runbook, "http://")) && !strings.ContainsAny(b.Runbook, " \n{")
 }
 
-// Said returns the message that the page leads with: the problem of an open alert, or else how it ended.
-func (b *alertBody) Said() *futago.Fact { return alert.Said(b.Source, b.Message, b.Fact) }
+// Said returns the problem that the page leads with. For a resolved alert, that is its last.
+func (b *alertBody) Said() *futago.Fact { return alert.Said(b.Source, b.Row.Message, b.Row.Fact) }
+
+// End says how an alert has ended, and is nil while it is open.
+func (b *alertBody) End() *futago.Fact {
+	if b.Problem == nil {
+		return nil
+	}
+	return alert.Said(b.Source, b.Message, b.Fact)
+}
 
 func alertID(text string) (uint64, error) {
 	id, err := strconv.ParseUint(text, 10, 64)
@@ -76,9 +84,6 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	}
 	host, registered := x.Node(futago.FacilityID(a.Node))
 	b := &alertBody{Alert: &a, Row: c.withLatestValues(r.Context(), []*alertRow{alertRowOf(&a, registered)})[0], Host: host}
-	if b.Row.measures {
-		a.Message, a.Fact = b.Row.Message, b.Row.Fact
-	}
 	open, err := c.alerts.get(r.Context())
 	if err != nil {
 		return err

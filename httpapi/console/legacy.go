@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/internal/text/lazy"
 )
 
@@ -36,8 +37,18 @@ func withoutHint(f *futago.Fact, text string) string {
 	return commandHint().ReplaceAllString(text, "")
 }
 
-// unroutedLine is how the history of an alert says that no route selects it. That line has no fact.
-const unroutedLine = "withheld: no route matches"
+// reword gives the lines of an alert's history the words that the console has for them. They have no facts.
+func (e *timelineRow) reword() {
+	rest, resolves := strings.CutPrefix(e.Text, "closed by ")
+	switch {
+	case e.Kind == timeline.Alert && e.Text == "withheld: no route matches":
+		e.Text = nobodyNotified
+	case e.Kind == timeline.Alert && e.ByHand && e.State == string(alert.Removed):
+		e.Text, e.Fact = "Resolved by hand. No recovery was observed.", nil
+	case e.Kind == timeline.Note && e.ByHand && resolves:
+		e.Text = "resolved by " + rest
+	}
+}
 
 // legacyLine splits a line of an alert's history that has no fact into a state and a message.
 // It returns nil for a line that reports no message.

@@ -73,6 +73,8 @@ func (e *timelineRow) Word() string {
 // Look is the colour of its state.
 func (e *timelineRow) Look() string {
 	switch {
+	case e.ByHand && e.State == string(alert.Removed):
+		return "dim"
 	case e.Kind == timeline.Alert:
 		return priorityLook(alert.Priority(e.State))
 	case e.Kind == timeline.Log:
@@ -146,8 +148,8 @@ func (c *console) readTimeline(r *http.Request, q timeline.Query) *timelineList 
 		node, registered := x.Node(futago.FacilityID(e.Node))
 		row := &timelineRow{Entry: e, Own: q.Alert != 0 && e.Alert == q.Alert, Registered: registered, NodeName: node.Name}
 		row.Act = words.act(e.Parts)
-		if q.ByRequest && e.Kind == timeline.Alert && e.Text == unroutedLine {
-			row.Text = nobodyNotified
+		if q.ByRequest {
+			row.reword()
 		}
 		list.Rows = append(list.Rows, row)
 	}

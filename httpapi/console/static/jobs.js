@@ -89,7 +89,8 @@
   }
 
   const start = $("start");
-  if (start) start.asks = async () => ui.confirm(t("Start {} now?", start.dataset.unit), await plannedSteps(start.form));
+  if (start)
+    start.asks = async () => ui.confirm(t("Start {} now?", start.dataset.unit), await plannedSteps(start.form));
 
   main.addEventListener("click", (event) => {
     const data = event.target.closest("button")?.dataset ?? {},
