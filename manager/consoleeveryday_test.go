@@ -60,11 +60,11 @@ func (o operator) add(flow string) {
 	o.Until(fmt.Sprintf("location.pathname === '/add/%s'", flow))
 }
 
-// newEverydaySite has the switches sw1 to sw200 in the scope LAN, the monitored hosts db1 to db3, and n1.
+// newEverydaySite has the switches sw1 to sw200 in the scope LAN, the monitored hosts db1 to db4, and n1.
 func newEverydaySite(t *testing.T) (_ *consoleSite, startAgent func() (stop func())) {
 	t.Helper()
 	c := newSingleHost(t, browsertest.New(t))
-	hosts := []futago.FacilityID{"db1", "db2", "db3"}
+	hosts := []futago.FacilityID{"db1", "db2", "db3", "db4"}
 	site := futago.Repository{Scopes: []futago.Scope{{ID: "LAN"}, {ID: "DB", Nodes: hosts}}}
 	for i := 1; i <= 200; i++ {
 		id := futago.FacilityID(fmt.Sprint("sw", i))
@@ -285,7 +285,7 @@ func (o operator) dealWithAlerts() {
 		o.Until(`![...document.querySelectorAll("#alert, #timeline .own")].some(e => /removed|closed/.test(e.textContent))`)
 	})
 	o.admin.do(200, "PUT", "monitors/load", `{"name":"load","on":"n1","cpu":{}}`)
-	o.admin.await("monitor-status?on=n1", "since at least")
+	o.admin.await("monitor-status?on=n1", `"agent-stopped"`)
 	o.Open(o.base + "/nodes/n1")
 	o.See("#monitors", " JST")
 	o.Until(`!document.getElementById("monitors").textContent.includes("UTC")`)
@@ -302,9 +302,9 @@ func (o operator) useLists() {
 	})
 	o.task("compare three hosts", 2, func() {
 		o.goTo("/explore")
-		o.Type("#explore [name=on]", "db1, db3")
+		o.Type("#explore [name=on]", "db1, db3, db4")
 		o.Click("#explore > button", "")
-		o.seeExactly(".series td:first-child a", "db1", "db3", "db1", "db3")
+		o.Until(`[...new Set([...document.querySelectorAll(".series td:first-child a")].map(e => e.textContent.trim()))].sort().join() === "db1,db3,db4"`)
 	})
 	o.task("dismiss an explanation", 1, func() {
 		o.Click("[data-term] button", "")

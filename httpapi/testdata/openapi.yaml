@@ -17083,6 +17083,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-channels
       parameters:
+        - description: "Add the read-only field situation: the state, and the conditions silenced, paused, unmanaged, maintenance, waiting and failing."
+          in: query
+          name: situation
+          schema:
+            type: boolean
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
           in: header
           name: Futago-Forward
@@ -17369,6 +17374,11 @@ paths:
         - description: Leave out the scopes and variables that a node has only because of its templates.
           in: query
           name: declarative
+          schema:
+            type: boolean
+        - description: "Add the read-only field situation: the state, and the conditions silenced, paused, unmanaged, maintenance, waiting and failing."
+          in: query
+          name: situation
           schema:
             type: boolean
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
@@ -26311,6 +26321,11 @@ paths:
       description: Without their jobs. Requires the role viewer.
       operationId: list-jobs
       parameters:
+        - description: "Add the read-only field situation: the state, and the conditions silenced, paused, unmanaged, maintenance, waiting and failing."
+          in: query
+          name: situation
+          schema:
+            type: boolean
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
           in: header
           name: Futago-Forward
@@ -26590,6 +26605,11 @@ paths:
         - description: Leave out the scopes and variables that a node has only because of its templates.
           in: query
           name: declarative
+          schema:
+            type: boolean
+        - description: "Add the read-only field situation: the state, and the conditions silenced, paused, unmanaged, maintenance, waiting and failing."
+          in: query
+          name: situation
           schema:
             type: boolean
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
@@ -28132,6 +28152,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-monitors
       parameters:
+        - description: "Add the read-only field situation: the state, and the conditions silenced, paused, unmanaged, maintenance, waiting and failing."
+          in: query
+          name: situation
+          schema:
+            type: boolean
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
           in: header
           name: Futago-Forward
@@ -28529,6 +28554,11 @@ paths:
           name: declarative
           schema:
             type: boolean
+        - description: "Add the read-only field situation: the state, and the conditions silenced, paused, unmanaged, maintenance, waiting and failing."
+          in: query
+          name: situation
+          schema:
+            type: boolean
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
           in: header
           name: Futago-Forward
@@ -28914,6 +28944,11 @@ paths:
           schema:
             maxLength: 64
             type: string
+        - description: "Add the read-only field situation: the state, and the conditions silenced, paused, unmanaged, maintenance, waiting and failing."
+          in: query
+          name: situation
+          schema:
+            type: boolean
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
           in: header
           name: Futago-Forward
@@ -29199,6 +29234,11 @@ paths:
         - description: Leave out the scopes and variables that a node has only because of its templates.
           in: query
           name: declarative
+          schema:
+            type: boolean
+        - description: "Add the read-only field situation: the state, and the conditions silenced, paused, unmanaged, maintenance, waiting and failing."
+          in: query
+          name: situation
           schema:
             type: boolean
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
@@ -32418,6 +32458,13 @@ paths:
           name: prune
           schema:
             description: Remove nodes and scopes that are not in the body. Not for CSV.
+            type: boolean
+        - description: "For CSV: create the scopes that it names and that do not exist."
+          explode: false
+          in: query
+          name: create_scopes
+          schema:
+            description: "For CSV: create the scopes that it names and that do not exist."
             type: boolean
       requestBody:
         content:
@@ -40360,6 +40407,11 @@ paths:
       description: Each with when it is due next, the last session that it started, and what prevents it from starting any. Requires the role viewer.
       operationId: list-triggers
       parameters:
+        - description: "Add the read-only field situation: the state, and the conditions silenced, paused, unmanaged, maintenance, waiting and failing."
+          in: query
+          name: situation
+          schema:
+            type: boolean
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
           in: header
           name: Futago-Forward
@@ -40637,6 +40689,11 @@ paths:
         - description: Leave out the scopes and variables that a node has only because of its templates.
           in: query
           name: declarative
+          schema:
+            type: boolean
+        - description: "Add the read-only field situation: the state, and the conditions silenced, paused, unmanaged, maintenance, waiting and failing."
+          in: query
+          name: situation
           schema:
             type: boolean
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
