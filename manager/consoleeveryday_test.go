@@ -373,7 +373,7 @@ func (o operator) useSelections() {
 		o.Click("#edit-nodes [name=save]", "")
 		o.See("#toasts", "200")
 		o.goTo("/timeline")
-		o.Until(`[...document.querySelectorAll(".request")].filter(e => e.textContent.includes("unmanaged:")).length === 1`)
+		o.Until(`[...document.querySelectorAll(".request")].filter(e => e.textContent.includes("unmanaged:") && e.textContent.includes("nodes/sw")).length === 1`)
 		o.Click(".request summary", map[bool]string{false: "mai set 200 nodes to unmanaged", true: "mai が ノード 200 件 を管理対象外にしました"}[o.japanese])
 		o.See(".request[open] .change", "nodes/sw200")
 		o.shoot("timeline")
