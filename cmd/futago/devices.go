@@ -67,7 +67,7 @@ func (c *profileTestCmd) Run(e *env) error {
 			return err
 		}
 		for _, table := range tables {
-			reader := device.Reader{Table: table}
+			reader := device.Reader{Table: table, AllStates: table == device.Sensors}
 			result, err := reader.Read(e.ctx, set, remoteAgent(e, cl, c.Node), time.Now())
 			if err != nil {
 				return err
@@ -93,7 +93,13 @@ func (c *profileTestCmd) profiles(e *env, cl *client.Client) (set *device.Set, t
 	if err := cl.Get(e.ctx, mib.Modules.Path(), nil, &modules); err != nil {
 		return nil, nil, err
 	}
-	resolve := mib.NewTable(modules).Resolve
+	names := mib.NewTable(modules)
+	resolve := names.Resolve
+	defer func() {
+		if set != nil {
+			set.Use(device.NewMIBs(list, names))
+		}
+	}()
 	if c.File == "" {
 		if err := cl.Get(e.ctx, device.Profiles.Path(), nil, &list); err != nil {
 			return nil, nil, err
@@ -150,7 +156,11 @@ func (c *snmpWalkCmd) Run(e *env) error {
 		return futago.Errorf(futago.CodeNotFound, "the SNMP agent of %s has no variables there", c.Node)
 	}, func(t *tabwriter.Writer, list []snmpagent.Variable) {
 		for _, v := range list {
-			row(t, v.OID+" = "+printable(v.Value))
+			line := v.OID + " = " + printable(v.Value)
+			if v.Label != "" {
+				line += "  # " + printable(v.Label)
+			}
+			row(t, line)
 		}
 	})
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/eventrule/packs"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/yamljson"
 )
@@ -46,43 +47,68 @@ type ruleAddCmd struct {
 	DryRun bool              `help:"Validate and report the effect without changing anything."`
 }
 
-// Run stores the rules that do not exist yet.
+// Run stores the rules that do not exist yet, and gives the others what their pack has gained.
 func (c *ruleAddCmd) Run(e *env) error {
 	list, err := packs.Rules(c.Packs, c.On)
 	if err != nil {
 		return err
 	}
-	total := len(list)
-	return call(e, func(cl *client.Client, added *[]resource.Object) error {
-		q := url.Values{"keep_existing": {"true"}, "dry_run": {strconv.FormatBool(c.DryRun)}}
-		err := cl.Do(e.ctx, http.MethodPost, eventrule.Rules.Path()+"?"+q.Encode(), newKey(), list, added)
-		// A manager before 0.6.0 refuses the parameter. A rule that is invalid is refused again.
-		if e.written.Status == http.StatusUnprocessableEntity {
-			return c.addUnlisted(e, cl, list, added)
+	updated := 0
+	return call(e, func(cl *client.Client, written *[]resource.Object) error {
+		var changes []eventrule.Rule
+		changes, updated, err = packChanges(e, cl, list)
+		if err != nil {
+			return err
 		}
-		return err
-	}, func(t *tabwriter.Writer, added []resource.Object) {
+		path := eventrule.Rules.Path()
+		if updated == 0 {
+			q := url.Values{"keep_existing": {"true"}, "dry_run": {strconv.FormatBool(c.DryRun)}}
+			err := cl.Do(e.ctx, http.MethodPost, path+"?"+q.Encode(), newKey(), list, written)
+			// A manager before 0.6.0 refuses the parameter. A rule that is invalid is refused again.
+			if e.written.Status != http.StatusUnprocessableEntity {
+				return err
+			}
+		}
+		*written = []resource.Object{}
+		if len(changes) == 0 {
+			return nil
+		}
+		return cl.Do(e.ctx, http.MethodPost, path+dryRunQuery(c.DryRun), newKey(), changes, written)
+	}, func(t *tabwriter.Writer, written []resource.Object) {
 		effect := "added"
 		if c.DryRun {
 			effect = "that would be added"
 		}
-		row(t, fmt.Sprintf("Rules %s: %d. Existing and unchanged: %d.%s", effect, len(added), total-len(added), e.did()))
+		text := fmt.Sprintf("Rules %s: %d. Existing and unchanged: %d.", effect, len(written)-updated, len(list)-len(written))
+		if updated > 0 {
+			text += fmt.Sprintf(" Updated: %d.", updated)
+		}
+		row(t, text+e.did())
 	})
 }
 
-// addUnlisted stores the rules that the manager does not list.
-func (c *ruleAddCmd) addUnlisted(e *env, cl *client.Client, list []eventrule.Rule, added *[]resource.Object) error {
+// packChanges returns the rules of packs that the cluster lacks or has in an earlier form, and how many are the latter.
+// It removes from the list, in place, what the cluster's version cannot store.
+func packChanges(e *env, cl *client.Client, list []eventrule.Rule) (changes []eventrule.Rule, updated int, _ error) {
+	status, err := cl.Status(e.ctx)
+	if err != nil {
+		return nil, 0, err
+	}
 	var stored []eventrule.Rule
-	path := eventrule.Rules.Path()
-	if err := cl.Get(e.ctx, path, nil, &stored); err != nil {
-		return err
+	if err := cl.Get(e.ctx, eventrule.Rules.Path(), nil, &stored); err != nil {
+		return nil, 0, err
 	}
-	list = slices.DeleteFunc(list, func(r eventrule.Rule) bool {
-		return slices.ContainsFunc(stored, func(s eventrule.Rule) bool { return s.Name == r.Name })
-	})
-	*added = []resource.Object{}
-	if len(list) == 0 {
-		return nil
+	for i := range list {
+		r := &list[i]
+		if status.ClusterVersion < clusterversion.V8 {
+			r.Condition, r.Part, r.Recovery = "", "", ""
+		}
+		k := slices.IndexFunc(stored, func(s eventrule.Rule) bool { return s.Name == r.Name })
+		if k < 0 {
+			changes = append(changes, *r)
+		} else if completed, changed := packs.Completed(&stored[k], r); changed {
+			changes, updated = append(changes, completed), updated+1
+		}
 	}
-	return cl.Do(e.ctx, http.MethodPost, path+dryRunQuery(c.DryRun), newKey(), list, added)
+	return changes, updated, nil
 }

@@ -494,6 +494,10 @@ components:
           type: boolean
         blocked:
           type: boolean
+        causes:
+          description: How many causes its dependencies have found.
+          format: int64
+          type: integer
         changed_at:
           format: date-time
           type: string
@@ -515,6 +519,9 @@ components:
           enum:
             - failure
             - threshold
+          type: string
+        condition:
+          description: The fault of a device's part that it is about. A node's alerts with the same condition are one problem.
           type: string
         count:
           format: int64
@@ -703,6 +710,11 @@ components:
           type: boolean
         repeats:
           description: Further occurrences that are each notified, such as failed sessions.
+          format: int64
+          minimum: 0
+          type: integer
+        reported_by:
+          description: The alert with the same condition that stands for this one.
           format: int64
           minimum: 0
           type: integer
@@ -2513,6 +2525,9 @@ components:
             type: string
           description: OIDs by the names that expressions use.
           type: object
+        further:
+          description: Only monitors with all_states read this sensor.
+          type: boolean
         key:
           description: Names a row. An expression in braces, such as {index}, stands for its value.
           type: string
@@ -2522,6 +2537,9 @@ components:
         state:
           $ref: "#/components/schemas/DeviceState"
           description: Gives labels to the values of an expression.
+        summary:
+          description: Its state sums up the device, so it raises no alert while another sensor is as bad.
+          type: boolean
         under:
           description: An OID that numeric columns continue, unless they start with 1.3.6.1. {product} is the device's sysObjectID, and {family} is that without its last number.
           type: string
@@ -2549,6 +2567,11 @@ components:
             type: string
           description: The labels of critical values.
           type: object
+        detail:
+          additionalProperties:
+            type: string
+          description: Expressions by metric, for the message of a fault. They are not stored.
+          type: object
         of:
           description: "An expression. Default: the column named state."
           type: string
@@ -2557,6 +2580,9 @@ components:
             type: string
           description: The labels of healthy values.
           type: object
+        on_battery:
+          description: The value that says that a UPS has lost its input power.
+          type: string
         warning:
           additionalProperties:
             type: string
@@ -3746,6 +3772,13 @@ components:
         clear:
           $ref: "#/components/schemas/EventruleMatch"
           description: The event that resolves the alert of the same node and key.
+        condition:
+          description: What a poll of the node also reports. The event and the poll then share one message and one recovery.
+          enum:
+            - link
+            - sensor
+            - on-battery
+          type: string
         count:
           $ref: "#/components/schemas/EventruleCount"
           description: Raises the alert only after several events.
@@ -3759,7 +3792,7 @@ components:
           description: Keeps the definition, but does not use it.
           type: boolean
         discard:
-          description: Like ignore, and do not store the event unless another rule matches it.
+          description: Like ignore, and do not store the event unless a rule that is not later in order matches it.
           type: boolean
         event:
           $ref: "#/components/schemas/EventruleMatch"
@@ -3794,6 +3827,9 @@ components:
           description: Rules are tried by order, then by name. In each set, the first match wins.
           format: int64
           type: integer
+        part:
+          description: "A template for the port's name or index, or for the OID of the sensor's state. Default: the key."
+          type: string
         priority:
           description: "Default: warning. info notifies without opening an alert."
           enum:
@@ -3801,6 +3837,9 @@ components:
             - warning
             - unknown
             - info
+          type: string
+        recovery:
+          description: "A template for the message of clear. Default: that event's text."
           type: string
         runbook:
           description: What to do, or a link to it. Messages show it.
@@ -7017,6 +7056,9 @@ components:
         name:
           description: The object's name in the module.
           type: string
+        no_reading:
+          description: "It has labels, and is not read-only: a setting, an index, or only part of traps."
+          type: boolean
         oid:
           description: The numeric OID.
           type: string
@@ -8067,6 +8109,12 @@ components:
         key:
           description: "One item, such as a mount point. Default: all."
           type: string
+        link:
+          description: Whether the lost link of the port in key raises an alert.
+          enum:
+            - alert
+            - quiet
+          type: string
         "on":
           description: "A node or scope. Default: all."
           maxLength: 64
@@ -8322,14 +8370,26 @@ components:
     MonitoringSNMP:
       additionalProperties: false
       properties:
+        all_states:
+          description: "For table sensors: also read summary states, self-tests, and the states of parts that a MIB enumerates."
+          type: boolean
         expect:
           description: Must match each value of a get or walk.
           type: string
         get:
           description: An OID, numeric or with a name from a MIB.
           type: string
+        important:
+          description: Makes the ports important whose name or description matches.
+          type: string
         labels:
           description: The column that names the rows of a walk.
+          type: string
+        links:
+          description: "For table interfaces: the ports whose lost link raises an alert. Default: all that have been up."
+          enum:
+            - all
+            - important
           type: string
         process:
           description: Counts the processes whose name and arguments match.
@@ -8820,6 +8880,12 @@ components:
           $ref: "#/components/schemas/Fact"
           description: What the message says, if it reports a threshold or quotes a plugin.
         key:
+          type: string
+        link:
+          description: Whether a port's lost link raises an alert.
+          enum:
+            - alert
+            - quiet
           type: string
         message:
           type: string
@@ -12201,6 +12267,9 @@ components:
       type: object
     SnmpagentVariable:
       properties:
+        label:
+          description: The name that a MIB gives the value.
+          type: string
         oid:
           type: string
         value:

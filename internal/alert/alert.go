@@ -68,6 +68,8 @@ type Alert struct {
 	// Forwarded never changes, because labels are an alert's identity at an Alertmanager.
 	Forwarded  map[string]string `json:"forwarded,omitzero" since:"6" doc:"The variables and series labels that Alertmanager channels got with it."`
 	Explainers []Explainer       `json:"explainers,omitzero" since:"8" doc:"The alerts that would report the same fault. It is withheld from the channels that get one of them."`
+	Condition  PartCondition     `json:"condition,omitzero" since:"8" doc:"The fault of a device's part that it is about. A node's alerts with the same condition are one problem."`
+	ReportedBy uint64            `json:"reported_by,omitzero" since:"8" doc:"The alert with the same condition that stands for this one."`
 	// Protections is never stored; see [Protections].
 	Protections []Protection `json:"protections,omitzero" doc:"The rules that delay its messages now. Only a request for one alert has them."`
 
@@ -94,8 +96,9 @@ type Alert struct {
 	Hold         Hold     `json:"hold,omitzero" since:"3" enum:"silence,calendar,node-down,parent-down,parent-check,parent-recovery,cause-open,displaced,maintenance" doc:"What withholds the alert for now."`
 	WithheldBy   string   `json:"withheld_by,omitzero" since:"4" doc:"The silence, the parent that is down, or the node in maintenance, if hold is one of those."`
 	WithheldFrom []string `json:"withheld_from,omitzero" since:"4" doc:"The channels from which a dependency withholds it, because they know its cause."`
-	// Blocked says that a dependency has found a cause; HoldUntil is the end of the wait after that.
+	// Blocked says that a dependency has found a cause; HoldUntil is the end of the wait after one has ended.
 	Blocked   bool      `json:"blocked,omitempty"`
+	Causes    int       `json:"causes,omitzero" since:"8" doc:"How many causes its dependencies have found."`
 	HoldUntil time.Time `json:"hold_until,omitzero"`
 	Stale     bool      `json:"stale,omitzero" since:"3" doc:"Its monitor has had no result since the node's parents were down."`
 	Delayed   string    `json:"delayed,omitzero" since:"3" doc:"Why a notification that is due waits, such as a route's limit."`

@@ -9,6 +9,9 @@ import (
 // CalendarExpiry is the alert of a calendar that is in use and ends. Its key is the calendar.
 const CalendarExpiry = "calendar-expiry"
 
+// DeviceFailover is the alert of a stack or a pair of devices whose other member answers now.
+const DeviceFailover = "device-failover"
+
 // BuiltIn names the alerts that Futago raises without a monitor or rule. A route that names
 // any other alert gets a warning. docs/built-in-alerts.md describes each.
 var BuiltIn = []string{
@@ -26,6 +29,7 @@ var BuiltIn = []string{
 	"credentials-rejected",
 	"destination-failed",
 	"destination-gap",
+	DeviceFailover,
 	"directory-failing",
 	"discovery-failed",
 	"discovery-found",

@@ -19,7 +19,7 @@ type cause struct {
 	parts [][]*Alert
 	// everywhere says that it withholds from all channels; see [Dependency.Inhibit].
 	everywhere bool
-	// sameFault says that it is the alert of an [Explainer], and onlyIfSent is that explainer's.
+	// sameFault says that it is a peer or the alert of an [Explainer], and onlyIfSent is that explainer's.
 	sameFault, onlyIfSent bool
 }
 
@@ -41,9 +41,10 @@ type dependencies struct {
 	on, parents byPlace
 	byLabels    []int // the dependencies whose causes are found by labels
 
-	checks   Checks
-	open     map[Subject]*Alert
-	critical map[string]map[Subject]*Alert // by node
+	checks     Checks
+	open       map[Subject]*Alert
+	critical   map[string]map[Subject]*Alert // by node
+	conditions conditions
 	// sources has, for each of byLabels, the open alerts that match its Cause, by the values of Equal. It is nil until it is needed.
 	sources map[causeKey][]*Alert
 	filed   map[uint64][]causeKey // where each alert is in sources
@@ -95,7 +96,7 @@ func (p *policy) isParent(node string) bool {
 // blockingOf returns the causes that an alert has now.
 func (p *policy) blockingOf(a *Alert) blocking {
 	x := &p.dependencies
-	if len(x.list)+len(a.Explainers) == 0 {
+	if len(x.list)+len(a.Explainers)+len(a.Condition) == 0 {
 		return blocking{}
 	}
 	if x.outdated {
@@ -127,7 +128,7 @@ func (p *policy) blockingOf(a *Alert) blocking {
 				b.wait = max(b.wait, d.wait())
 			}
 		}
-		b.causes = append(b.causes, p.explainerCauses(a)...)
+		b.causes = slices.Concat(b.causes, p.explainerCauses(a), p.peerCauses(a))
 		return b
 	})
 }

@@ -3,8 +3,6 @@ package alert
 import (
 	"slices"
 	"time"
-
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // MaxExplainerWait is the longest time for which an alert waits for its explainer to open.
@@ -49,14 +47,6 @@ func (s *State) followExplainers(a *Alert, sig Signal) {
 	if len(sig.Explainers) > 0 || !a.NoData {
 		s.setExplainers(a, sig.Explainers, false)
 	}
-}
-
-// storableExplainers leaves them out below the version that can store them. A new leader then gets them from the next check.
-func (s *State) storableExplainers(a *Alert) []Explainer {
-	if s.Version < clusterversion.V8 {
-		return nil
-	}
-	return a.Explainers
 }
 
 // explainerRank is that of an alert which reports a failure now, and otherwise 0.

@@ -72,17 +72,13 @@ func (s *State) withheld(p *policy, a *Alert, routes []*Route) withholding {
 		return withholding{hold: a.Hold, reason: a.Withheld, by: a.WithheldBy}
 	}
 	b := p.blockingOf(a)
-	if blocked := b.causes != nil; blocked != a.Blocked {
-		a.Blocked, a.HoldUntil = blocked, p.now.Add(b.wait)
-		a.Stale = a.Source == FromMonitor && s.v3()
-		s.touch(a)
-	}
+	s.noteCauses(a, p.now, b)
 	var channels []string
 	if a.Blocked || a.WithheldFrom != nil || a.Explainers != nil {
 		channels = p.audience(a, routes)
 	}
 	w := s.causeWithholding(p, a, b, channels)
-	silence := p.silence(a)
+	silence := s.silenceOf(p, a)
 	waiting, explainer := s.awaitExplainers(p, a, routes, silence != "" || a.Maintained())
 	if silence != "" {
 		return withholding{hold: holdSilence, reason: "silence " + silence, by: silence}
@@ -101,6 +97,22 @@ func (s *State) withheld(p *policy, a *Alert, routes []*Route) withholding {
 		return w.alsoAwaiting(waiting, explainer, channels)
 	}
 	return w
+}
+
+// noteCauses starts the wait for an alert's own recovery whenever one of its causes ends. Others may remain
+// that explain nothing, as when two monitors each take their node for down.
+func (s *State) noteCauses(a *Alert, now time.Time, b blocking) {
+	blocked := len(b.causes) > 0
+	if blocked == a.Blocked && len(b.causes) == a.Causes {
+		return
+	}
+	causeEnded := len(b.causes) < a.Causes || a.Blocked && !blocked
+	if causeEnded || !s.v3() { // see restoreWithheldFrom
+		a.HoldUntil = now.Add(b.wait)
+		a.Stale = a.Source == FromMonitor && s.v3()
+	}
+	a.Blocked, a.Causes = blocked, len(b.causes)
+	s.touch(a)
 }
 
 // audience returns the sorted channels that routes lead an alert to, or that it has notified.
@@ -133,29 +145,48 @@ func (s *State) causeWithholding(p *policy, a *Alert, b blocking, channels []str
 	if slices.Contains(a.WithheldFrom, allChannels) {
 		a.WithheldFrom = channels
 	}
-	ended := !a.Open() && a.Source != FromRule
-	switch {
-	case a.Blocked:
-		for _, channel := range channels {
-			c, _ := p.explanation(a, channel)
-			if c != nil {
-				w = withholding{c.hold, c.reason, c.parent, append(w.only, channel)}
-			}
+	w = p.afterCause(a, b)
+	for _, channel := range channels {
+		if c, _ := p.explanation(a, channel); c != nil {
+			w = withholding{c.hold, c.reason, c.parent, withChannel(w.only, channel)}
 		}
-	case len(a.WithheldFrom) == 0:
-	case a.wasExplainedIncident():
-		w = withholding{hold: holdCauseOpen, reason: "the alert of its service has reported this fault", only: a.WithheldFrom}
-	case a.Stale && a.Open() && a.Explainers != nil:
-		w = withholding{hold: holdParentRecovery, reason: "its cause has ended; waiting for the next check", only: a.WithheldFrom}
-	case a.Stale && a.Open():
-		w = withholding{hold: holdParentRecovery, reason: "the node's parents have recovered; waiting for the next check", only: a.WithheldFrom}
-	case ended || b.wait > 0 && !passed(p.now, a.HoldUntil, b.wait):
-		w = withholding{hold: holdParentRecovery, reason: "the node's parents have just recovered", only: a.WithheldFrom}
 	}
 	if !slices.Equal(w.only, a.WithheldFrom) {
 		s.noteWithheldFrom(a, p.now, w, len(w.only) < len(channels))
 	}
 	return w
+}
+
+// afterCause returns what keeps an alert from the channels that have known a cause which has ended.
+func (p *policy) afterCause(a *Alert, b blocking) withholding {
+	ended := !a.Open() && (a.Source != FromRule || a.ReportedBy != 0)
+	hold, reason := holdParentRecovery, ""
+	switch {
+	case len(a.WithheldFrom) == 0, a.Blocked && a.HoldUntil.IsZero():
+		return withholding{}
+	case a.wasExplainedIncident() && !a.Blocked:
+		hold, reason = holdCauseOpen, "the alert of its service has reported this fault"
+	case ended && a.ReportedBy != 0:
+		hold, reason = holdCauseOpen, "another alert has reported this fault"
+	case a.Stale && a.Open() && (a.Explainers != nil || a.Condition != ""):
+		reason = "its cause has ended; waiting for the next check"
+	case a.Stale && a.Open():
+		reason = "the node's parents have recovered; waiting for the next check"
+	case ended || b.wait > 0 && !passed(p.now, a.HoldUntil, b.wait):
+		reason = "the node's parents have just recovered"
+	default:
+		return withholding{}
+	}
+	return withholding{hold: hold, reason: reason, only: a.WithheldFrom}
+}
+
+// withChannel returns a sorted list of channels that has one more. It does not change the list.
+func withChannel(list []string, channel string) []string {
+	at, found := slices.BinarySearch(list, channel)
+	if found {
+		return list
+	}
+	return slices.Insert(slices.Clone(list), at, channel)
 }
 
 // noteWithheldFrom also names the channels in the history if they are only some of the alert's.
@@ -170,7 +201,7 @@ func (s *State) noteWithheldFrom(a *Alert, now time.Time, w withholding, some bo
 }
 
 // AwaitsCheck reports whether the alert is withheld until its monitor sends [Signal.Confirm].
-func (a *Alert) AwaitsCheck() bool { return a.Stale && !a.Blocked }
+func (a *Alert) AwaitsCheck() bool { return a.Stale }
 
 // AwaitsParents reports whether the alert is withheld until the node's parents have been checked.
 func (a *Alert) AwaitsParents() bool { return a.Hold == holdParentCheck }

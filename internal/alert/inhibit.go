@@ -85,9 +85,9 @@ func (p *policy) causeKeys(a *Alert) (keys []causeKey) {
 }
 
 // useAlerts gives the dependencies the open alerts, after each update of the configuration.
-func (p *policy) useAlerts(open map[Subject]*Alert, critical map[string]map[Subject]*Alert) {
+func (p *policy) useAlerts(open map[Subject]*Alert, critical map[string]map[Subject]*Alert, peers conditions) {
 	x := &p.dependencies
-	x.open, x.critical = open, critical
+	x.open, x.critical, x.conditions = open, critical, peers
 	if x.sources != nil || len(x.byLabels) == 0 {
 		return
 	}

@@ -54,6 +54,8 @@ type Signal struct {
 	Target *Target
 	// Explainers are the alerts that would report the same fault.
 	Explainers []Explainer
+	// Condition is the fault of a device's part that the signal is about, if any.
+	Condition PartCondition
 }
 
 // SignalKind is what a signal does to an open alert.
@@ -73,6 +75,8 @@ const (
 	Answer
 	// Claim only says that the item's alert, which has not known its [Concern], is that of the signal's.
 	Claim
+	// Polled only says that a poll has found the signal's [PartCondition] over. It ends the alerts of the events up to Onset.
+	Polled
 )
 
 // System returns the signal of a built-in alert.

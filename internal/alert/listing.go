@@ -132,6 +132,9 @@ func (l *listing) selects(a *Alert) bool {
 	if a.Open() == q.Resolved || q.hides(a.Priority) {
 		return false
 	}
+	if q.Joined && q.Name == "" && a.ReportedBy != 0 {
+		return false
+	}
 	active := q.ActiveFrom.IsZero() || slices.ContainsFunc(a.History, func(e Entry) bool { return q.active(e.At) })
 	return active && q.overlaps(a) && l.policy.selects(&l.filter, a)
 }

@@ -92,41 +92,59 @@ func (r *Request) Targets(ctx context.Context, from record.Reader) (list []Alert
 // Operate processes a request and removes it.
 func (s *State) Operate(now time.Time, r Request) {
 	Requests.Delete(&s.batch, r.DocName())
+	var targets []*Alert
 	for _, id := range r.IDs {
 		a := s.live[id]
-		if a == nil || !a.Open() || r.Done(a) {
-			continue
+		switch {
+		case a == nil || !a.Open():
+		case r.coversPeers():
+			targets = append(targets, s.withPeers(a)...)
+		default:
+			targets = append(targets, a)
 		}
-		text := "comment by " + r.By
-		switch r.Action {
-		case ActionAck:
-			a.Ack, text = &Ack{Owner: cmp.Or(r.Owner, r.By), Comment: r.Comment, At: now, ByLink: r.ByLink}, "acknowledged by "+r.By
-			if r.Owner != "" {
-				text += " for " + r.Owner
-			}
-			if r.For > 0 {
-				a.Ack.Until = now.Add(r.For.D())
-			}
-		case ActionUnack:
-			a.Ack, text = nil, "acknowledgement removed by "+r.By
-		case ActionSilence:
-			a.Renewed = false
-			s.policy.forget(a)
-			text = "silenced for " + r.For.D().String() + " by " + r.By
-		case ActionUnsilence:
-			text = "silence ended by " + r.By
-		case ActionResolve:
-			text = "closed by " + r.By
-			s.closeUnsignalled(a, now, Closed, alertfact.ClosedByHand.New())
-			s.noteClosing(a, now, r)
-		}
-		if r.Comment != "" {
-			text += ": " + r.Comment
-			a.Note = &Note{r.By, r.Comment, now}
-		}
-		line := s.log(a, now, text)
-		line.Request, line.By = r.ID, r.By
 	}
+	for _, a := range targets {
+		if a.Open() && !r.Done(a) {
+			s.operate(a, now, r)
+		}
+	}
+}
+
+// coversPeers reports whether the action is repeated on the other alerts of a [PartCondition]. A silence covers them by itself.
+func (r *Request) coversPeers() bool {
+	return r.Action == ActionAck || r.Action == ActionUnack || r.Action == ActionResolve
+}
+
+func (s *State) operate(a *Alert, now time.Time, r Request) {
+	text := "comment by " + r.By
+	switch r.Action {
+	case ActionAck:
+		a.Ack, text = &Ack{Owner: cmp.Or(r.Owner, r.By), Comment: r.Comment, At: now, ByLink: r.ByLink}, "acknowledged by "+r.By
+		if r.Owner != "" {
+			text += " for " + r.Owner
+		}
+		if r.For > 0 {
+			a.Ack.Until = now.Add(r.For.D())
+		}
+	case ActionUnack:
+		a.Ack, text = nil, "acknowledgement removed by "+r.By
+	case ActionSilence:
+		a.Renewed = false
+		s.policy.forget(a)
+		text = "silenced for " + r.For.D().String() + " by " + r.By
+	case ActionUnsilence:
+		text = "silence ended by " + r.By
+	case ActionResolve:
+		text = "closed by " + r.By
+		s.closeUnsignalled(a, now, Closed, alertfact.ClosedByHand.New())
+		s.noteClosing(a, now, r)
+	}
+	if r.Comment != "" {
+		text += ": " + r.Comment
+		a.Note = &Note{r.By, r.Comment, now}
+	}
+	line := s.log(a, now, text)
+	line.Request, line.By = r.ID, r.By
 }
 
 // Closing is an operator's resolution of an alert about a job unit's work.

@@ -45,7 +45,7 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 	s.Configure(c)
 	p, lanes, taken := &s.policy, map[string][]due{}, map[turn]bool{}
 	p.update(c, now)
-	p.useAlerts(s.open, s.critical)
+	p.useAlerts(s.open, s.critical, s.conditions)
 	s.announceRestore(now)
 	s.reportOverflow(now)
 	for active := slices.Sorted(maps.Keys(s.active)); ; {
@@ -158,6 +158,7 @@ func (s *State) expire(a *Alert, now time.Time) {
 
 func (s *State) archive(a *Alert) {
 	delete(s.live, a.ID)
+	s.conditions.remove(a)
 	s.policy.forget(a)
 	s.capacity.release(a.ID)
 	s.dirty[a.ID] = true
@@ -173,6 +174,7 @@ func (a *Alert) owesOccurrences() bool {
 // evaluate returns what an alert owes now, and whether it waits to learn that.
 func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 	routes, closed := p.routesOf(a)
+	s.noteReporter(a)
 	w := s.withheld(p, a, routes)
 	if a.Open() {
 		s.count(p, a, routes, w)

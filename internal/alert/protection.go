@@ -92,7 +92,7 @@ func (p *policy) holds(a *Alert) []Protection {
 		return []Protection{{"dependency-wait", "", p.ahead(a.waitsSince().Add(p.blockingOf(a).wait))}}
 	case a.WithheldFrom == nil && !a.Hold.ofCause():
 		return nil
-	case a.Blocked:
+	case a.Blocked && a.Hold != holdParentRecovery:
 		return []Protection{{Rule: "dependency"}}
 	}
 	return []Protection{{"dependency-recovery", "", p.ahead(a.HoldUntil)}}

@@ -28,6 +28,8 @@ type Query struct {
 	ActiveFrom time.Time
 	// OwnStatus asks only for the status of the node On. It is for the console.
 	OwnStatus bool
+	// Joined leaves out the alerts that another of the same [PartCondition] stands for. It is for the console.
+	Joined bool
 }
 
 // hasStatus reports whether the page has the status of nodes.

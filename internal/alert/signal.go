@@ -33,7 +33,14 @@ const (
 // signal applies one signal.
 func (s *State) signal(now time.Time, sig Signal) {
 	sig = s.bounded(sig)
+	if sig.Kind == Polled {
+		s.endEvents(now, sig)
+		return
+	}
 	a := s.alertOf(sig)
+	if sig.Source == FromRule && !s.weighEvent(a, now, sig) {
+		return
+	}
 	again := sig.Kind == Again && s.v3()
 	if a != nil && sig.Renews {
 		again = s.renew(a, now) || again
@@ -52,10 +59,13 @@ func (s *State) signal(now time.Time, sig Signal) {
 		s.refresh(a, sig)
 	case removed:
 		s.close(a, now, string(Removed), sig)
+		s.endWithPoll(a, now, sig)
 	case calmed:
 		s.calm(a, now, sig)
+		s.endWithPoll(a, now, sig)
 	case recovered:
 		s.close(a, now, Resolved, sig)
+		s.endWithPoll(a, now, sig)
 	default:
 		if again {
 			a.keepOccurrence()
@@ -76,6 +86,7 @@ func (s *State) bounded(sig Signal) Signal {
 	}
 	sig.Detail = clipStart(sig.Detail, MaxDetail)
 	sig.Unit = clip(sig.Unit, maxKey)
+	sig.Condition = PartCondition(clip(string(sig.Condition), maxKey))
 	if !s.v3() {
 		sig.Exact, sig.Detail, sig.Unit = false, "", ""
 	}
@@ -158,6 +169,7 @@ func (s *State) refresh(a *Alert, sig Signal) {
 	if a.Source == FromMonitor { // it belongs to the message
 		a.Detail = sig.Detail
 		s.followExplainers(a, sig)
+		s.setCondition(a, sig)
 	}
 	s.label(a, sig)
 	s.touch(a)
@@ -171,6 +183,7 @@ func (s *State) calm(a *Alert, now time.Time, sig Signal) {
 	if !a.Healthy {
 		a.Healthy, a.NoData, a.Easing = true, false, nil
 		s.policy.nodeChanged(a.Node)
+		s.tellPeers(a)
 		a.say(sig.Saying(alertfact.HealthyButFlapping.New(Said(sig.Source, sig.Message, sig.Fact))))
 		s.logFact(a, now, a.Message, a.Fact)
 	}
@@ -203,7 +216,11 @@ func (s *State) update(a *Alert, now time.Time, sig Signal, c change, again bool
 	case sig.NoData != a.NoData:
 		s.noteData(a, now, sig.NoData)
 	}
+	if c != continued {
+		s.tellPeers(a)
+	}
 	s.adopt(a, now, sig)
+	s.setCondition(a, sig)
 	if c == opened || c == worsened || a.Source != FromMonitor {
 		s.setExplainers(a, sig.Explainers, true)
 	} else {

@@ -48,7 +48,8 @@ type State struct {
 	live       map[uint64]*Alert
 	open       map[Subject]*Alert            // by [Alert.SignalledAs]
 	critical   map[string]map[Subject]*Alert // by node
-	outbox     map[string]*queue             // by channel
+	conditions conditions
+	outbox     map[string]*queue // by channel
 	usage      map[string]usage
 	failures   map[Subject]failures
 	recoveries map[Subject]recovery
@@ -79,6 +80,7 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 		Version: clusterversion.Supported, nonce: nonce, batch: batch, live: map[uint64]*Alert{}, open: map[Subject]*Alert{}, critical: map[string]map[Subject]*Alert{},
 		outbox: map[string]*queue{}, usage: map[string]usage{}, failures: map[Subject]failures{},
 		active: map[uint64]bool{}, dirty: map[uint64]bool{}, recoveries: map[Subject]recovery{}, capacity: newCapacity(),
+		conditions: conditions{},
 	}
 	s.counters, _, err = classCounters.Get(ctx, r, sequence)
 	used, errUsage := classUsage.Scan(ctx, r, record.Range{})
@@ -90,6 +92,7 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 		a.Restore()
 		a.restoreWithheldFrom()
 		s.live[a.ID] = a
+		s.conditions.add(a)
 		if a.Open() {
 			s.sweep = append(s.sweep, a.ID)
 		} else {
@@ -135,7 +138,9 @@ func (s *State) Flush() (b record.Batch, changed bool, err error) {
 
 // storable leaves out what a leader below the current version knows only until a failover.
 func (s *State) storable(a Alert) Alert {
-	a.Explainers = s.storableExplainers(&a)
+	if s.Version < clusterversion.V8 { // a new leader gets them from the next check
+		a.Explainers, a.Condition, a.ReportedBy, a.Causes = nil, "", 0, 0
+	}
 	if s.Version < clusterversion.V6 {
 		a.Answered, a.Easing = false, nil
 	}
@@ -291,6 +296,7 @@ func (s *State) index(a *Alert) {
 		s.policy.nodeChanged(a.Node)
 	}
 	s.policy.fileCause(a)
+	s.tellPeers(a)
 	if a.Priority == Critical {
 		if s.critical[a.Node] == nil {
 			s.critical[a.Node] = map[Subject]*Alert{}

@@ -52,6 +52,7 @@ func declareTable(t *Type, c *Check) {
 		t.optional = everyMetric
 		t.missing = noDataUntilAccepted(alertfact.SensorVanished) // many devices omit a part that is dead or pulled
 		t.rewrite = (*State).withUnreadParts
+		t.ListsSensors = true
 		t.failureAdvice, t.thresholdAdvice = "sensor", "sensor"
 	case "storage":
 		t.Metrics = []string{"used_percent", "free_bytes"}
@@ -62,6 +63,8 @@ func declareTable(t *Type, c *Check) {
 		t.resource = "link"
 		t.optional = everyMetric
 		t.remembers = true
+		t.ListsPorts, t.summaryKey = true, VanishedPorts
+		t.rewrite = (*State).withPortHistory
 		t.failureAdvice, t.thresholdAdvice = "link-down", "link-usage"
 	}
 }
@@ -76,6 +79,10 @@ type SNMP struct {
 	Process Pattern `json:"process,omitempty" doc:"Counts the processes whose name and arguments match."`
 
 	ReservePercent *float64 `json:"reserve_percent,omitzero" since:"3" doc:"For table storage: the share of each disk that is reserved for root, where Net-SNMP does not report it."`
+
+	Links     string  `json:"links,omitzero" since:"8" enum:"all,important" doc:"For table interfaces: the ports whose lost link raises an alert. Default: all that have been up."`
+	Important Pattern `json:"important,omitzero" since:"8" doc:"Makes the ports important whose name or description matches."`
+	AllStates bool    `json:"all_states,omitzero" since:"8" doc:"For table sensors: also read summary states, self-tests, and the states of parts that a MIB enumerates."`
 }
 
 // SensorMetrics are the values that a device's sensor may have.
@@ -90,6 +97,11 @@ var (
 func (s SNMP) Named() bool {
 	return slices.ContainsFunc([]string{s.Get, s.Walk, s.Labels}, namedOID.MatchString)
 }
+
+const importantLinks = "important"
+
+// ChoosesLinks reports whether only some ports raise an alert for a lost link.
+func (s SNMP) ChoosesLinks() bool { return s.Links == importantLinks }
 
 // Profiled reports whether device profiles serve the check.
 func (s SNMP) Profiled() bool {
@@ -114,6 +126,9 @@ func (s SNMP) validate() error {
 		require(s.Labels == "" || s.Walk != "", "labels: needs walk"), require(s.Expect == "" || s.Table == "", "expect: needs get or walk"),
 		require(s.ReservePercent == nil || s.Table == "storage", "reserve_percent: needs table: storage"),
 		require(s.ReservePercent == nil || *s.ReservePercent >= 0 && *s.ReservePercent < 100, "reserve_percent: must be at least 0 and below 100"),
+		oneOf("links", s.Links, "all", importantLinks), require(s.Links == "" || s.Table == "interfaces", "links: needs table: interfaces"),
+		require(s.Important == "" || s.ChoosesLinks(), "important: needs links: important"), s.Important.validate("important"),
+		require(!s.AllStates || s.Table == "sensors", "all_states: needs table: sensors"),
 		require(s.Process == "" || s.Table == "processes", "process: needs table: processes"), s.Expect.validate("expect"), s.Process.validate("process"))
 }
 

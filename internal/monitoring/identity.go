@@ -11,15 +11,17 @@ import (
 	"github.com/futago/futago/internal/fact/alertfact"
 )
 
+// maxInventoryField is in bytes.
+const maxInventoryField = 100
+
 // BoundedInventory returns what a node can store of a reported inventory, or nil if that is nothing.
 func BoundedInventory(i *futago.Inventory) *futago.Inventory {
-	const limit = 100
 	if i == nil {
 		return nil
 	}
 	b := *i
 	for _, field := range []*string{&b.Model, &b.Serial, &b.Firmware, &b.SystemName, &b.Engine, &b.HostKey} {
-		*field = OneLine(*field, limit)
+		*field = OneLine(*field, maxInventoryField)
 	}
 	if b == (futago.Inventory{}) {
 		return nil

@@ -24,6 +24,8 @@ type Memory struct {
 	Mounted map[string]int64 `json:"mounted,omitempty"`
 	// Retired has the [Item.DownSince] of each service whose alert an operator has resolved.
 	Retired map[string]int64 `json:"retired,omitempty"`
+	// Ports has a device's interfaces.
+	Ports []Port `json:"ports,omitempty"`
 	// Baseline is that of a host's units. Only a check of cluster version 7 has one.
 	Baseline Baseline `json:"baseline,omitzero"`
 }
@@ -35,6 +37,7 @@ func (m Memory) Equal(other Memory) bool {
 		slices.Equal(m.ReadOnly, other.ReadOnly) &&
 		slices.Equal(m.NoData, other.NoData) &&
 		slices.Equal(m.Pools, other.Pools) &&
+		slices.Equal(m.Ports, other.Ports) &&
 		maps.Equal(m.Mounted, other.Mounted) &&
 		maps.Equal(m.Retired, other.Retired) &&
 		m.Baseline.equal(other.Baseline)
@@ -47,7 +50,7 @@ func (s *State) Memory(p *Policy) Memory {
 	}
 	disks := p.Kind.diskSource != ""
 	pools := p.Kind.missing.needsSurvivor
-	m := Memory{Baseline: s.baseline, Retired: s.retired}
+	m := Memory{Baseline: s.baseline, Retired: s.retired, Ports: slices.Clone(s.ports)}
 	if p.Kind.missing.recovery == nil && !p.Kind.itemsComeAndGo { // with a recovery, an item is listed only while it fails
 		m.Used = s.Used()
 	}
@@ -82,6 +85,7 @@ func (s *State) Memory(p *Policy) Memory {
 // Remember restores what Memory returned. It precedes [State.Adopt].
 func (s *State) Remember(m Memory) {
 	s.remembered, s.baseline, s.retired = true, m.Baseline, m.Retired
+	s.ports = slices.Clone(m.Ports)
 	s.SetUsed(m.Used)
 	for _, key := range slices.Concat(m.Writable, m.Pools) {
 		s.item(key).missed = true // until this leader has a result for it

@@ -63,6 +63,7 @@ type Override struct {
 	Key        string            `json:"key,omitempty" doc:"One item, such as a mount point. Default: all."`
 	Disabled   bool              `json:"disabled,omitempty"`
 	Thresholds Thresholds        `json:"thresholds,omitempty"`
+	Link       LinkAlerts        `json:"link,omitzero" since:"8" enum:"alert,quiet" doc:"Whether the lost link of the port in key raises an alert."`
 }
 
 // Interval returns Every or its default.
@@ -115,7 +116,7 @@ func (m *Monitor) Validate() error {
 		return fmt.Errorf("%s.%w", t.Name, asInvalid(err))
 	}
 	for i, o := range m.Overrides {
-		if err := o.Thresholds.validate(t.Metrics); err != nil {
+		if err := cmp.Or(o.Thresholds.validate(t.Metrics), o.validateLink(t)); err != nil {
 			return fmt.Errorf("overrides[%d].%w", i, asInvalid(err))
 		}
 	}

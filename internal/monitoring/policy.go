@@ -84,6 +84,9 @@ type Verdict struct {
 	Fact      *futago.Fact   `json:"fact,omitzero" doc:"What the message says, if it reports a threshold or quotes a plugin."`
 	Values    []Value        `json:"values,omitempty"`
 	SizeBytes uint64         `json:"size_bytes,omitzero" doc:"The size of a file system."`
+	Link      LinkAlerts     `json:"link,omitzero" enum:"alert,quiet" doc:"Whether a port's lost link raises an alert."`
+	// Condition is the item's, for the alert of its failure.
+	Condition alert.PartCondition `json:"-"`
 	// Concern, Exceeded, Exact, Degraded and Detail are for the alert. They are set in the changes that [State.Observe] returns.
 	Concern  alert.Concern `json:"-"`
 	Exceeded []string      `json:"-"`
@@ -150,6 +153,7 @@ func (p *Policy) judgeOutcome(item Item, used bool) Verdict {
 	v := Verdict{
 		Key: item.Key, Priority: alert.OK, Message: item.Message, Fact: p.itemFact(item), Detail: item.Detail,
 		Values: item.Values, SizeBytes: item.SizeBytes, Labels: item.Labels, Annotations: item.Annotations,
+		Link: item.Port.link, Condition: item.Condition,
 	}
 	switch o := item.Outcome; {
 	case o == NoData || o == Pending:

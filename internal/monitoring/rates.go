@@ -18,6 +18,18 @@ func (r *Rates[T]) Sample(now time.Time) {
 	r.previous, r.current, r.Elapsed, r.at = r.current, map[string]T{}, now.Sub(r.at), now
 }
 
+// Extend is Sample, except that one which comes much earlier than usual continues the last interval.
+// A device that caches its counters would otherwise give a rate far from the truth.
+func (r *Rates[T]) Extend(now time.Time, cacheTime time.Duration) {
+	const longest = 3 * time.Minute
+	gap := now.Sub(r.at)
+	if gap >= cacheTime || r.Elapsed < cacheTime || r.Elapsed > longest || r.previous == nil {
+		r.Sample(now)
+		return
+	}
+	r.current, r.Elapsed, r.at = map[string]T{}, r.Elapsed+gap, now
+}
+
 // Restarted says that the counters of the current sample have started again from zero.
 func (r *Rates[T]) Restarted() { r.previous = nil }
 

@@ -119,6 +119,12 @@ type Item struct {
 	LongName string `json:"long_name,omitempty"`
 	// Index is the ifIndex of an interface, by which traps name it. An older relay omits it.
 	Index string `json:"index,omitempty"`
+	// Port is what else is known of an interface. An older relay omits it.
+	Port PortFacts `json:"port,omitzero"`
+	// Shut lists the interfaces that an administrator has shut down. They are no items, so the first item has it.
+	Shut []ShutPort `json:"shut,omitempty"`
+	// Condition is the fault that the item has or is free of, if events can report it too.
+	Condition alert.PartCondition `json:"condition,omitempty"`
 	// Empty says that the check ran and has no data because it found no items.
 	Empty bool `json:"empty,omitempty"`
 	// Incomplete lists the metrics in Values of which another value was unreadable or cut off.
@@ -133,6 +139,8 @@ type Item struct {
 	Samples *Samples `json:"samples,omitempty"`
 	// ReadOnly says that a file system is mounted so.
 	ReadOnly bool `json:"read_only,omitempty"`
+	// Chassis has the serial numbers of a stack's members, in the only item of the SNMP table system.
+	Chassis []string `json:"chassis,omitempty"`
 	// Inventory is set in the only item of the SNMP table system, and of a TCP check with ssh.
 	Inventory *futago.Inventory `json:"inventory,omitempty"`
 	// AgentUptime is how long the SNMP agent has run. Some have a new engine ID after each start.
@@ -178,6 +186,8 @@ type Item struct {
 
 	// lost says that resolving the item's failure accepts it.
 	lost bool
+	// spread says that its failure affects more than before, and so is news again.
+	spread bool
 	// action is the advice that ends Message, if that is about reaching the target.
 	action string
 }
@@ -271,6 +281,7 @@ func (r Result) Bounded() Result {
 		seen[item.Key]++
 		item.boundValues()
 		item.boundHost()
+		item.boundParts()
 		item.Fact = fact.Bounded(item.Fact)
 		item.Inventory = BoundedInventory(item.Inventory)
 		item.Message = Clip(item.Message, maxMessage)

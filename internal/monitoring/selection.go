@@ -83,7 +83,11 @@ func (s selector) Select(r Result) Result {
 		defer cancel()
 	}
 	search := compiled.NewSearch(ctx)
+	shut := r.shutPorts()
 	r = slices.DeleteFunc(r, func(i Item) bool { return !s.selects(search, i.Key, i.LongName) })
+	if shut != nil && len(r) > 0 {
+		r[0].Shut = shut
+	}
 	if search.Err() != nil {
 		return Unknown("include and exclude took more than " + selectTime.String() + " for the items; simplify the patterns")
 	}

@@ -39,6 +39,9 @@ type State struct {
 	unreached bool
 	// pauses are those of replicas, by key.
 	pauses map[string]*pause
+	// ports are the interfaces of a device, and vanished is how many of them the last result lacked.
+	ports    []Port
+	vanished int
 	// host is from the last result that had it.
 	host *HostFacts
 }
@@ -70,6 +73,15 @@ func (s *State) item(key string) *itemState {
 	i, found := slices.BinarySearchFunc(s.items, key, func(i itemState, key string) int { return cmp.Compare(i.last.Key, key) })
 	if !found {
 		s.items = slices.Insert(s.items, i, itemState{last: Verdict{Key: key, Priority: alert.OK}})
+	}
+	return &s.items[i]
+}
+
+// find returns an item, or nil. Like that of item, the pointer is valid until an item is added.
+func (s *State) find(key string) *itemState {
+	i, found := slices.BinarySearchFunc(s.items, key, func(i itemState, key string) int { return cmp.Compare(i.last.Key, key) })
+	if !found {
+		return nil
 	}
 	return &s.items[i]
 }
@@ -340,7 +352,8 @@ func (i *itemState) observe(p *Policy, item Item, divides bool, at time.Time) (c
 		if before.worsenedBy(a) && item.Outcome == Failed && a.Concern != alert.Threshold {
 			i.failed = true
 		}
-		a.Returned = a.Returned || before.failsWithoutRising(a)
+		hasSpread := item.spread && a.Priority != alert.OK && before.priority != alert.OK
+		a.Returned = a.Returned || hasSpread || before.failsWithoutRising(a)
 		x := before
 		x.last = a.Verdict
 		changed := x.follow(p, item, a)

@@ -101,6 +101,8 @@ type Type struct {
 	expectsUsage bool
 	// summaryKey is the key of an item that stands for other items.
 	summaryKey string
+	// ListsPorts says that its items are the interfaces of a device, and ListsSensors that they are its other parts.
+	ListsPorts, ListsSensors bool
 	// diskSource identifies how it finds file systems.
 	diskSource string
 	// measuresPath says that its only item is a path, which need not be a mount point.

@@ -68,7 +68,10 @@ func TestKeys(t *testing.T) {
 
 func TestPortNames(t *testing.T) {
 	c := config(parseRules(`{name: a, event: {trap: linkDown}, message: "interface ${ifIndex} is down"}`)...)
-	c.PortName = func(_ futago.FacilityID, index string) string { return map[string]string{"5": "port1"}[index] }
+	c.Ports = func(_ futago.FacilityID, _, index string) (Port, bool) {
+		name, found := map[string]string{"5": "port1"}[index]
+		return Port{Name: name}, found
+	}
 	for event, want := range map[string]string{
 		"S.3 M.2.2.1.1.5=5": "interface 5 is down (port1)", "S.3 M.2.2.1.2.6=eth0": "interface 6 is down (eth0)", "S.3 M.2.2.1.1.7=7": "interface 7 is down",
 	} {

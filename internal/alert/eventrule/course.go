@@ -15,11 +15,12 @@ const maxRemembered = 256
 // mark is what is remembered of a hit, so that it can take effect later.
 type mark struct {
 	standing
-	origin   futago.Origin
-	priority alert.Priority
-	message  string
-	expire   time.Duration
-	ownHost  bool
+	origin    futago.Origin
+	priority  alert.Priority
+	message   string
+	expire    time.Duration
+	ownHost   bool
+	condition alert.PartCondition
 	// counted says that the hit has not reached its rule's count.
 	counted bool
 	// unread says that only the event's ID is known.
@@ -29,12 +30,13 @@ type mark struct {
 func (h *Hit) mark() mark {
 	return mark{
 		standing: standing{h.Event, h.arrivals}, origin: h.origin, priority: h.Priority, expire: h.Expire, ownHost: h.OwnHost,
-		message: strings.Clone(h.Message[:min(len(h.Message), maxRemembered)]),
+		condition: h.Condition,
+		message:   strings.Clone(h.Message[:min(len(h.Message), maxRemembered)]),
 	}
 }
 
 func (m *mark) signal(subject alert.Subject) alert.Signal {
-	return alert.Signal{Subject: subject, Priority: m.priority, Message: m.message, Event: m.event, Expire: m.expire, OwnHost: m.ownHost}
+	return alert.Signal{Subject: subject, Priority: m.priority, Message: m.message, Event: m.event, Expire: m.expire, OwnHost: m.ownHost, Condition: m.condition}
 }
 
 // The effects of a hit that are not a priority.
@@ -52,6 +54,9 @@ func (r *Rule) ordered() bool { return r.Clear != nil || r.Threshold != nil }
 // Apply handles a hit and names its effect. The alert of each subject follows the occurrence that the
 // managers received last, in whatever order the events were committed.
 func (s *State) Apply(h Hit) (effect string) {
+	if h.muted {
+		return effectIgnored
+	}
 	if s.Version < relayedHostsVersion {
 		h.Host, h.OwnHost = "", false
 	}
@@ -68,8 +73,12 @@ func (s *State) Apply(h Hit) (effect string) {
 		return s.follow(h)
 	}
 	effect = effectSuperseded
-	own := h.Subject
+	own, condition := h.Subject, h.Condition
 	for _, h.Subject = range s.endedBy(&h) {
+		h.Condition = ""
+		if h.Subject == own {
+			h.Condition = condition
+		}
 		if s.leavesNamesake(&h) {
 			continue
 		}

@@ -52,6 +52,7 @@ func (s *Sieve) Update(c Config) error {
 	if s.all == nil {
 		s.discarding, s.all = new(Set), new(Set)
 	}
+	c.discardsLast = true // a name must not decide that a message is lost
 	all, err := s.all.Update(c)
 	if err != nil {
 		return err

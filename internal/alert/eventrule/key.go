@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"unicode"
-
-	"github.com/futago/futago"
 )
 
 // The link traps, and the rows of ifTable and ifXTable.
@@ -68,21 +66,6 @@ func (v view) rowIndex() string {
 	return ""
 }
 
-// namePort adds the port's name to the message of a link trap that has only its index.
-func (s *Set) namePort(h *Hit, node futago.FacilityID, v variables) {
-	ownWords := h.rule.Message != "" && !strings.Contains(h.rule.Message, "${ifIndex}")
-	if !v.isLinkTrap() || ownWords || h.Key == "" || h.Key != v.get("ifIndex") {
-		return
-	}
-	name := cmp.Or(v.get("ifName"), v.get("ifDescr"))
-	if name == "" && s.config.PortName != nil {
-		name = s.config.PortName(node, h.Key)
-	}
-	if !strings.Contains(h.Message, name) {
-		h.Message += " (" + name + ")"
-	}
-}
-
 // capture is a group of a pattern that no other group contains.
 type capture struct {
 	*syntax.Regexp
@@ -133,7 +116,7 @@ func (p Pattern) isFixed(re *syntax.Regexp) bool {
 
 // strayCaptures returns the groups of a pattern that vary, and that the rule has no use for.
 func (c *Compiled) strayCaptures(m *matcher) []capture {
-	templates := c.Key + c.Message + c.Detail + cmp.Or(c.Threshold, &Threshold{}).Value
+	templates := c.Key + c.Message + c.Detail + c.Part + c.Recovery + cmp.Or(c.Threshold, &Threshold{}).Value
 	return slices.DeleteFunc(m.Pattern.captures(), func(g capture) bool {
 		used := g.Name == "key" || g.Name == "value" || strings.Contains(templates, "${"+g.Name+"}")
 		return g.fixed || g.Name != "" && (used || m == c.clear && c.event.captures(g.Name))

@@ -28,12 +28,15 @@ type Rule struct {
 	Event       Match             `json:"event"`
 	Clear       *Match            `json:"clear,omitempty" doc:"The event that resolves the alert of the same node and key."`
 	Ignore      bool              `json:"ignore,omitempty" doc:"Raise nothing, and hide the event from later rules of the set."`
-	Discard     bool              `json:"discard,omitzero" since:"7" doc:"Like ignore, and do not store the event unless another rule matches it."`
+	Discard     bool              `json:"discard,omitzero" since:"7" doc:"Like ignore, and do not store the event unless a rule that is not later in order matches it."`
 	Priority    alert.Priority    `json:"priority,omitempty" enum:"critical,warning,unknown,info" doc:"Default: warning. info notifies without opening an alert."`
 	Again       bool              `json:"again,omitzero" since:"3" doc:"Notify further matches while the alert is open."`
 	Key         string            `json:"key,omitempty" doc:"A template. Default: the capture named key, or a trap's ifIndex."`
 	Message     string            `json:"message,omitempty" doc:"A template. Default: the event's text."`
 	Detail      string            `json:"detail,omitzero" since:"3" doc:"A template for text below the message, such as the original line."`
+	Recovery    string            `json:"recovery,omitzero" since:"8" doc:"A template for the message of clear. Default: that event's text."`
+	Condition   Condition         `json:"condition,omitzero" since:"8" enum:"link,sensor,on-battery" doc:"What a poll of the node also reports. The event and the poll then share one message and one recovery."`
+	Part        string            `json:"part,omitzero" since:"8" doc:"A template for the port's name or index, or for the OID of the sensor's state. Default: the key."`
 	Threshold   *Threshold        `json:"threshold,omitempty"`
 	Count       *Count            `json:"count,omitempty"`
 	Absent      futago.Duration   `json:"absent,omitempty" doc:"Raise when no event has matched for this long."`
@@ -122,7 +125,10 @@ func (r *Rule) effect() string {
 func validPeriod(d futago.Duration) bool { return d.D() >= time.Second && d.D() <= maxPeriod }
 
 func (r *Rule) validate() error {
-	raising := r.Clear != nil || r.Threshold != nil || r.Count != nil || r.Expire != 0 || r.Key != "" || r.Again || r.Detail != ""
+	raising := r.Clear != nil || r.Threshold != nil || r.Count != nil || r.Expire != 0 || r.Key != "" || r.Again || r.Detail != "" || r.Condition != ""
+	if err := r.validateCondition(); err != nil {
+		return err
+	}
 	describesAlert := raising || r.Absent != 0 || r.Priority != "" || r.Message != ""
 	switch t := r.Threshold; {
 	case r.priority().Rank() < 1 && r.Priority != alert.Info:
@@ -141,7 +147,9 @@ func (r *Rule) validate() error {
 		return errors.New("absent and expire must be between 1s and 768h")
 	case r.Count != nil && (r.Count.Events < 1 || !validPeriod(r.Count.Within)):
 		return errors.New("count: needs at least 1 event, within 1s to 768h")
-	case max(len(r.Key), len(r.Message), len(r.Detail), len(r.Description)) > maxPattern || t != nil && len(t.Value) > maxPattern:
+	case r.Recovery != "" && r.Clear == nil:
+		return errors.New("recovery: needs clear")
+	case max(len(r.Key), len(r.Message), len(r.Recovery), len(r.Part), len(r.Detail), len(r.Description)) > maxPattern || t != nil && len(t.Value) > maxPattern:
 		return fmt.Errorf("the description and templates are limited to %d bytes each", maxPattern)
 	case len(r.Runbook) > alert.MaxRunbook:
 		return fmt.Errorf("runbook: is longer than %d bytes", alert.MaxRunbook)

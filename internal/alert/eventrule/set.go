@@ -22,8 +22,11 @@ type Config struct {
 	Names     *mib.Table
 	Nodes     *repository.Index
 	Calendars map[string]*calendar.Calendar
-	// PortName returns the name of a node's interface by its ifIndex, or "". It may be nil.
-	PortName func(node futago.FacilityID, index string) string
+	// Ports may be nil.
+	Ports PortFinder
+
+	// discardsLast orders a discarding rule after the others of its order, whatever their names.
+	discardsLast bool
 }
 
 // Set is the enabled rules in their order. It is for one goroutine.
@@ -34,6 +37,8 @@ type Set struct {
 	filter *prefilter
 
 	suspended map[string]bool
+	// lastLines has what each sender would repeat.
+	lastLines lastLines
 }
 
 // NewSet orders and indexes the rules of a configuration.
@@ -43,6 +48,7 @@ func NewSet(c Config) (*Set, error) { return new(Set).Update(c) }
 // no pattern, and keeps the prefilter unless rules or MIBs have changed.
 func (s *Set) Update(c Config) (next *Set, err error) {
 	next = bind(c)
+	next.lastLines = s.lastLines
 	if s.filter != nil && s.config.Names == c.Names && slices.Equal(s.config.Rules, c.Rules) {
 		next.filter = s.filter
 		return next, nil
@@ -73,9 +79,16 @@ func bind(c Config) *Set {
 		s.rules, s.byName[r.Name] = append(s.rules, r), r
 	}
 	slices.SortFunc(s.rules, func(a, b *Compiled) int {
-		return cmp.Or(cmp.Compare(a.Set, b.Set), cmp.Compare(a.Order, b.Order), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(cmp.Compare(a.Set, b.Set), cmp.Compare(a.Order, b.Order), c.turn(a)-c.turn(b), cmp.Compare(a.Name, b.Name))
 	})
 	return s
+}
+
+func (c *Config) turn(r *Compiled) int {
+	if c.discardsLast && r.Discard {
+		return 1
+	}
+	return 0
 }
 
 // FirstEvent is the lowest event ID that any rule applies to, or the largest number.
@@ -133,6 +146,8 @@ type Hit struct {
 	arrivals     Arrivals
 	// endsKeyless says that a recovery also ends the alert without a key.
 	endsKeyless bool
+	// muted says that the fault is that of a port whose link raises no alert.
+	muted bool
 }
 
 // wins reports whether the hit hides the event from later rules of its rule set.
@@ -145,8 +160,10 @@ func (s *Set) Match(o Occurrence, a *compiled.Allowance) (hits []Hit) {
 	if refused(o.Trap) {
 		return nil
 	}
+	o.Trap = s.lastLines.spelledOut(o.Trap)
 	v := newView(o.Trap, s.config.Names)
 	candidates := s.filter.candidates(v)
+	s.lastLines.note(v, len(candidates) > 0)
 	if len(candidates) == 0 {
 		return nil
 	}
@@ -183,6 +200,7 @@ func (s *Set) hits(o Occurrence, v view, nodes []futago.FacilityID, candidates [
 			h.unregistered = node == "" || node == futago.ScopeUnregistered
 			s.nameHost(&h, node, o.Trap)
 			s.namePort(&h, node, values)
+			s.nameCondition(&h, node, values)
 			if h.Priority == alert.OK || s.operates(r, o.At) {
 				hits, won = append(hits, h), won || h.wins()
 			}
@@ -204,6 +222,9 @@ func newHit(r *Compiled, node futago.FacilityID, o Occurrence, v variables) Hit 
 	h.Signal = alert.Signal{Subject: subject.Clipped(), Priority: alert.OK, Message: v.text, Event: o.Event, Onset: o.At, Expire: r.Expire.D()}
 	if v.Syslog != nil && strings.HasPrefix(v.Message, v.tag+":") {
 		h.Message = v.Message // it has kept its tag
+	}
+	if h.clears && r.Recovery != "" {
+		h.Message = v.message(r.Recovery)
 	}
 	if h.wins() {
 		h.Priority = v.priority(r)

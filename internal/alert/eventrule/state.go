@@ -36,6 +36,8 @@ type State struct {
 	Skew time.Duration
 	// Receipts reads the current arrivals of an event. It is nil if no event gets further copies.
 	Receipts func(event uint64) (_ Arrivals, found bool)
+	// Loaded has the last fault of each open alert with a condition, as [Load] has found it.
+	Loaded []alert.Signal
 
 	// ownHost has the open alerts with [alert.Alert.OwnHost].
 	ownHost map[alert.Subject]bool
@@ -85,6 +87,9 @@ func Load(ctx context.Context, r record.Reader) (*State, error) {
 	err := alert.EachOpen(ctx, r, alert.FromRule, nil, func(a *alert.Alert) {
 		s.setPriority(a.Subject, a.Priority)
 		s.noteOwnHost(a.Subject, a.OwnHost)
+		if a.Condition != "" && !a.Quiet() {
+			s.Loaded = append(s.Loaded, alert.Signal{Subject: a.Subject, Priority: a.Priority, Condition: a.Condition, Onset: a.EventAt})
+		}
 		c := s.course(a.Subject)
 		c.effective = mark{standing: standing{event: a.Event}, priority: a.Priority, ownHost: a.OwnHost, unread: true}
 		c.effective.message = a.Message[:min(len(a.Message), maxRemembered)]
@@ -188,7 +193,7 @@ func (s *State) emit(sig alert.Signal) {
 	}
 	eachNotified := sig.Kind == alert.Again || sig.Priority == alert.Info
 	switch i, queued := s.last[sig.Subject]; {
-	case !changed && sig.Priority.Closes():
+	case !changed && sig.Priority.Closes() && sig.Condition == "": // otherwise, it may end another rule's alert
 	case !changed && queued && (!eachNotified || s.signals[i].Message == sig.Message || s.separate[sig.Subject] >= maxSeparate):
 		if eachNotified && s.separate[sig.Subject] >= maxSeparate && s.signals[i].Message != sig.Message {
 			s.separate[sig.Subject]++

@@ -3,8 +3,6 @@ package eventrule
 import (
 	"cmp"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -132,18 +130,4 @@ func (o Occurrence) stamp() time.Time {
 		span = max(span, last-o.Arrivals.First[slot])
 	}
 	return at.Add(time.Duration(span))
-}
-
-// repeatedMessage reads rsyslog's "message repeated 5 times: [ TEXT]". Another message stands for one occurrence.
-func repeatedMessage(t *futago.Trap) (times uint64, text string) {
-	rest, found := strings.CutPrefix(trapview.Unpadded(t), "message repeated ")
-	if !found || t.Kind != futago.KindSyslog {
-		return 1, ""
-	}
-	number, text, found := strings.Cut(rest, " times: [")
-	times, err := strconv.ParseUint(number, 10, 64)
-	if !found || err != nil || times == 0 {
-		return 1, ""
-	}
-	return min(times, maxRepeated), strings.TrimSpace(strings.TrimSuffix(text, "]"))
 }

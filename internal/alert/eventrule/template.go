@@ -65,9 +65,13 @@ func (c *Compiled) checkNames(names *mib.Table) error {
 			return fmt.Errorf("no MIB defines the trap %q; upload its MIB or use the numeric OID", m.Trap)
 		}
 	}
-	for i, template := range []string{c.Event.Text, cmp.Or(c.Clear, &Match{}).Text, c.Key, c.Message, cmp.Or(c.Threshold, &Threshold{}).Value} {
+	for i, template := range []string{c.Event.Text, cmp.Or(c.Clear, &Match{}).Text, c.Key, c.Message, c.Part, c.Recovery, cmp.Or(c.Threshold, &Threshold{}).Value} {
 		for _, v := range variable.FindAllStringSubmatch(template, -1) {
-			captured := i > 1 && c.event.captures(v[1]) // a searched text precedes its captures
+			m := c.event
+			if template == c.Recovery {
+				m = c.clear
+			}
+			captured := i > 1 && m.captures(v[1]) // a searched text precedes its captures
 			if name := v[1]; v[2] == "" || !captured && position(name) == 0 && eventVariables[name] == nil && names.OIDs(strings.TrimSuffix(name, labelFilter)) == nil {
 				return fmt.Errorf("%s is not a capture, a variable or a name in a MIB", v[0])
 			}

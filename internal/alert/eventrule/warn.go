@@ -5,10 +5,12 @@ import (
 	"regexp/syntax"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/text/compiled"
+	"github.com/futago/futago/internal/trap/mib"
 )
 
 // Warnings says why a valid rule will probably not do what its author wants.
@@ -43,6 +45,8 @@ func (c *Compiled) matchWarning() string {
 		return "it can never raise an alert, because clear also matches its own event and is tried first"
 	case some:
 		return "some of its events raise no alert, because clear also matches them and is tried first"
+	case c.clearsEndOfOwnFault():
+		return "it raises no alert for a line that ends like its pattern, because clear also matches its own event and is tried first"
 	}
 	return ""
 }
@@ -96,6 +100,8 @@ func (c *Compiled) keyWarning() string {
 		return "event has a capture that is not the key, so all its events on a node share one alert: " + advice
 	case !keyed && c.clear != nil && c.clear.captures("key"):
 		return "clear has a key and event has none, so clear ends no alert: write (?P<key>...) in both"
+	case c.clear != nil && c.Key == "" && !c.event.captures("key") && mayBeOfSeveralParts(c.Event.Trap) && c.Condition != OnBattery:
+		return "its trap has no key, so the parts of a device share one alert, which the first recovery ends: set key to a binding, such as ${#1}"
 	case c.clear == nil || c.clear.captures("key"):
 		return ""
 	case c.clear.keyGroup > 0 && c.hasKeys():
@@ -105,6 +111,18 @@ func (c *Compiled) keyWarning() string {
 	}
 	return ""
 }
+
+// mayBeOfSeveralParts is false for no trap, for a generic one, and for those that APC defines for a whole UPS.
+func mayBeOfSeveralParts(trap string) bool {
+	const generic, apc = "1.3.6.1.6.3.1.1.5.", "1.3.6.1.4.1.318.0."
+	if trap == "" {
+		return false
+	}
+	oid, _ := builtInNames().Resolve(trap) // empty for a maker's name
+	return !strings.HasPrefix(oid, generic) && !strings.HasPrefix(oid, apc)
+}
+
+var builtInNames = sync.OnceValue(func() *mib.Table { return mib.NewTable(nil) })
 
 // clearHasKeyLikeGroup reports whether a group of clear varies, or is written like the event's key.
 func (c *Compiled) clearHasKeyLikeGroup() bool {
@@ -137,17 +155,32 @@ func (c *Compiled) clearsOwnFault() (some, all bool) {
 	return some, all
 }
 
+// clearsEndOfOwnFault tries clear on lines that end with a sample of the event's text.
+func (c *Compiled) clearsEndOfOwnFault() bool {
+	isComparable := c.clear != nil && c.clear.admits(c.event) && c.event.pattern != nil && c.clear.pattern != nil && c.Clear.Text == c.Event.Text
+	re, err := syntax.Parse(string(c.Event.Pattern), syntax.Perl)
+	if !isComparable || err != nil {
+		return false
+	}
+	return c.clearsLine("~ "+sample(re, 0, false)) && c.clearsLine("~ "+sample(re, 0, true))
+}
+
 // clearsSample reports whether a text is a fault that clear matches, also within a longer line.
-// It reports false if that is too costly to find out, because every other edit waits meanwhile.
 func (c *Compiled) clearsSample(text string) bool {
-	search := compiled.Brief()
-	matches := func(p *compiled.Pattern, s string) bool { return p != nil && search.Match(p, s) }
 	for _, line := range []string{"~ " + text + " ~", text + " ~", "~ " + text, text} {
-		if matches(c.event.pattern, line) {
-			return matches(c.clear.pattern, line) && !matches(c.event.exclude, line) && search.Err() == nil
+		if compiled.Brief().Match(c.event.pattern, line) {
+			return c.clearsLine(line)
 		}
 	}
 	return false
+}
+
+// clearsLine reports whether both event and clear match a line.
+// It reports false if that is too costly to find out, because every other edit waits meanwhile.
+func (c *Compiled) clearsLine(line string) bool {
+	search := compiled.Brief()
+	matches := func(p *compiled.Pattern) bool { return p != nil && search.Match(p, line) }
+	return matches(c.event.pattern) && matches(c.clear.pattern) && !matches(c.event.exclude) && search.Err() == nil
 }
 
 // admits reports whether all events of another matcher meet the conditions besides the pattern.

@@ -76,7 +76,7 @@ func TestSnmpd(t *testing.T) {
 		}
 	}
 	n.SNMP.User.AuthPass = "wrongpass"
-	expectOn(t, n, `^critical .*SNMP request`, "timeout: 1s, snmp: {table: cpu}")
+	expectOn(t, n, `^critical .*rejects the SNMPv3 user mon: .* auth_pass`, "timeout: 1s, snmp: {table: cpu}")
 }
 
 const schema = "CREATE TABLE t (name varchar(20), depth int); INSERT INTO t VALUES ('a', 3), ('b', 30), ('c', NULL);"

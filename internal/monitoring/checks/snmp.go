@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
@@ -71,8 +72,9 @@ type snmpCheck struct {
 	pattern *compiled.Pattern
 	rates   monitoring.Rates[uint64]
 	uptime  float64 // seconds, or NaN
-	// disproved has the speeds that traffic has far exceeded, by interface.
-	disproved map[string]float64
+	// doubts are about the speeds that traffic has far exceeded, by interface.
+	doubts map[string]speedDoubt
+	survey portSurvey
 }
 
 func newSNMP(c *monitoring.SNMP, n *futago.Node, keys resource.Keys) monitoring.Checker {
@@ -81,13 +83,18 @@ func newSNMP(c *monitoring.SNMP, n *futago.Node, keys resource.Keys) monitoring.
 		return monitoring.Constant(err)
 	}
 	p := snmp.Probe{Access: access, Get: strings.Fields(sysUpTime + " " + c.Get), Walk: append(strings.Fields(c.Walk+" "+c.Labels), snmpTables[c.Table]...)}
-	s := &snmpCheck{SNMP: c, pattern: cmp.Or(c.Expect, c.Process).Regexp()}
+	s := &snmpCheck{SNMP: c, pattern: cmp.Or(c.Expect, c.Process, c.Important).Regexp()}
 	decode := snmpText(c.Labels, charset.OfNode(n.Variables))
 	return at(monitoring.Endpoint{}, n, 0, func(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
-		p.Address = to.Addr()
-		reading, err := p.ReadText(ctx, private.Key{}, decode)
+		probe := p
+		probe.Address = to.Addr()
+		if c.Table == "interfaces" && s.survey.isDue(time.Now()) {
+			get, walk := surveyed(c.ChoosesLinks())
+			probe.Get, probe.Walk = slices.Concat(p.Get, get), slices.Concat(p.Walk, walk)
+		}
+		reading, err := probe.ReadText(ctx, private.Key{}, decode)
 		if err != nil {
-			return nil, err
+			return snmpFailure(&access, err), nil
 		}
 		search := compiled.NewSearch(ctx)
 		return s.evaluate(search, time.Now(), reading).Searched(search), nil
@@ -101,6 +108,9 @@ func snmpText(labels, setting string) func(oid string, b []byte) (string, bool) 
 	known := []string{system, ifDescr, ifName, ifAlias, hrStorageDescr, dskPath, hrSWRunName, hrSWRunParameters}
 	return func(oid string, b []byte) (string, bool) {
 		below := func(column string) bool { return strings.HasPrefix(oid, "."+strings.TrimPrefix(column, ".")+".") }
+		if strings.HasPrefix(oid, "."+lldpRemSysCapEnabled+".") { // a set of bits
+			return "", false
+		}
 		text, _ := charset.Decode(b, setting)
 		if utf8.Valid(b) || slices.ContainsFunc(known, below) {
 			return text, true
@@ -132,7 +142,12 @@ func (r snmpRow) number(column string) float64 {
 }
 
 func (s *snmpCheck) evaluate(search *compiled.Search, now time.Time, reading snmp.Reading) (r monitoring.Result) {
-	s.rates.Sample(now)
+	if s.Table == "interfaces" {
+		s.rates.Extend(now, alert.CacheTime) // an event has the ports polled out of turn
+		s.survey.update(now, reading, s.ChoosesLinks())
+	} else {
+		s.rates.Sample(now)
+	}
 	uptime := snmpRow{Reading: reading}.number(sysUpTime) / 100
 	if uptime < s.uptime || uptime < s.rates.Elapsed.Seconds() {
 		s.rates.Restarted()
@@ -144,6 +159,7 @@ func (s *snmpCheck) evaluate(search *compiled.Search, now time.Time, reading snm
 	}
 	indexes, processes := slices.Sorted(maps.Keys(reading[column])), 0
 	available := diskSpaces(reading)
+	var shut []monitoring.ShutPort
 	for _, index := range indexes {
 		switch row := (snmpRow{reading, index}); s.Table {
 		case "processes":
@@ -153,7 +169,11 @@ func (s *snmpCheck) evaluate(search *compiled.Search, now time.Time, reading snm
 		case "storage":
 			r = s.appendStorage(r, row, available)
 		case "interfaces":
-			r = s.appendInterface(r, row)
+			if row.text(ifAdminStatus) == statusDown {
+				shut = append(shut, monitoring.ShutPort{Name: portName(row), Index: index})
+			} else {
+				r = append(r, s.port(search, now, row))
+			}
 		default:
 			r = append(r, s.variable(search, row, column))
 		}
@@ -165,6 +185,8 @@ func (s *snmpCheck) evaluate(search *compiled.Search, now time.Time, reading snm
 		return monitoring.Unknown("the SNMP agent has no value for " + column)
 	case s.Table == "processes":
 		return monitoring.ProcessCount(processes)
+	case len(r) > 0:
+		r[0].Shut = shut
 	}
 	return r
 }

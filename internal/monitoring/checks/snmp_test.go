@@ -2,6 +2,7 @@ package checks
 
 import (
 	"fmt"
+	"math"
 	"net"
 	"slices"
 	"strconv"
@@ -12,6 +13,7 @@ import (
 	"github.com/gosnmp/gosnmp"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 	"github.com/futago/futago/probes/snmp"
 )
@@ -195,7 +197,8 @@ func TestLinkSpeeds(t *testing.T) {
 	}{
 		"full":            {"6", "10000000", "10", []float64{9.5e6}, "0.95"},
 		"loopback":        {"24", "10000000", "10", []float64{9.5e6}, "NaN"},
-		"disproved":       {"6", "10000000", "10", []float64{20e6, 9.5e6}, "NaN"},
+		"disproved":       {"6", "10000000", "10", []float64{20e6, 1e6, 20e6, 20e6, 9.5e6}, "NaN"},
+		"one bad reading": {"6", "10000000", "10", []float64{20e9, 9.5e6}, "0.95"},
 		"one odd sample":  {"6", "10000000", "10", []float64{12e6, 9.5e6}, "0.95"},
 		"in Mbit/s":       {"6", "1000", "", []float64{5e8}, "0.5"},
 		"beyond 32 bits":  {"6", "4294967295", "", []float64{4e9}, "NaN"},
@@ -205,7 +208,10 @@ func TestLinkSpeeds(t *testing.T) {
 		s, got := snmpCheck{SNMP: monitoringtest.Parse(t, "snmp: {table: interfaces}").SNMP}, 0.0
 		row := snmpRow{snmp.Reading{ifType: {"1": {Text: c.kind}}, ifSpeed: {"1": {Text: c.speed}}, ifHighSpeed: {"1": {Text: c.high}}}, "1"}
 		for _, traffic := range c.traffic {
-			got = s.utilisation(row, traffic)
+			got = math.NaN()
+			for _, v := range s.withUsage(monitoring.Item{Index: "1"}, time.Now(), linkSpeed(row), traffic).Values {
+				got = v.Value / 100
+			}
 		}
 		if fmt.Sprint(got) != c.want {
 			t.Errorf("%s: got %v, want %s", name, got, c.want)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -37,7 +38,8 @@ func visitSNMP(n *futago.Node, keys resource.Keys, ask func(context.Context, snm
 	}
 	text := snmpText("", charset.OfNode(n.Variables))
 	decode := func(oid string, b []byte) (string, bool) {
-		if oid == "."+device.SNMPEngineID {
+		const hrPrinterDetectedErrorState = ".1.3.6.1.2.1.25.3.5.1.2." // a set of bits
+		if oid == "."+device.SNMPEngineID || strings.HasPrefix(oid, hrPrinterDetectedErrorState) {
 			return "", false
 		}
 		return text(oid, b)
@@ -47,7 +49,10 @@ func visitSNMP(n *futago.Node, keys resource.Keys, ask func(context.Context, snm
 			r, err = ask(ctx, agent)
 			return err
 		})
-		return r, err
+		if err != nil {
+			return snmpFailure(&access, err), nil
+		}
+		return r, nil
 	})
 }
 

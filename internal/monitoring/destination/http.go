@@ -55,6 +55,7 @@ type Dial func(ctx context.Context, network, address string) (net.Conn, error)
 
 // Client sends to one destination, whose secrets are in plain text. It is for one goroutine.
 type Client struct {
+	sent sentLines
 	// Names must be set before events are sent to a destination with details, and nil otherwise.
 	Names *mib.Table
 

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -37,14 +38,17 @@ type line struct {
 	names *mib.Table
 	// repeats says that the line stands for the occurrences after the first.
 	repeats bool
+	// sent may be nil.
+	sent *sentLines
 }
 
-// text returns the message, in rsyslog's words if it stands for repeats.
-func (l line) text(message string) string {
-	if !l.repeats {
-		return message
+// text returns the message, in rsyslog's words if it stands for repeats, and remembers it as sent.
+func (l line) text(stamp time.Time, message string) string {
+	if l.repeats {
+		message = fmt.Sprintf("message repeated %d times: [ %s]", l.Count-1, strings.TrimPrefix(message, " "))
 	}
-	return fmt.Sprintf("message repeated %d times: [ %s]", l.Count-1, strings.TrimPrefix(message, " "))
+	l.sent.add(l.Event, stamp, message)
+	return message
 }
 
 // origin returns the structured data with the sender's address (RFC 5424, section 7.2), or "".
@@ -74,7 +78,7 @@ func syslogMessage(e line) string {
 		id += "-repeats"
 	}
 	return fmt.Sprintf("<%d>1 %s %s futago-%s - %s %s %s", facilityLocal0*8+int(t.Severity),
-		e.At.UTC().Format("2006-01-02T15:04:05.000000Z"), headerField(host, 255), t.Kind, id, cmp.Or(e.origin(), "-"), e.text(listed(t, e.names)))
+		e.At.UTC().Format("2006-01-02T15:04:05.000000Z"), headerField(host, 255), t.Kind, id, cmp.Or(e.origin(), "-"), e.text(e.At, listed(t, e.names)))
 }
 
 var valueEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, `]`, `\]`)
@@ -98,7 +102,7 @@ func originalMessage(e line) string {
 		data.WriteString(e.origin()) // an ID must not occur twice
 	}
 	return fmt.Sprintf("<%d>1 %s %s %s %s %s %s %s", int(s.Facility)*8+int(t.Severity), at.Format("2006-01-02T15:04:05.999999Z07:00"),
-		headerField(cmp.Or(t.Host, sourceOf(t)), 255), headerField(s.App, 48), headerField(s.ProcID, 128), headerField(s.MsgID, 32), cmp.Or(data.String(), "-"), e.text(t.Message))
+		headerField(cmp.Or(t.Host, sourceOf(t)), 255), headerField(s.App, 48), headerField(s.ProcID, 128), headerField(s.MsgID, 32), cmp.Or(data.String(), "-"), e.text(at, t.Message))
 }
 
 // lineEscaper writes line breaks as rsyslog does, so that an event cannot forge a second one.
@@ -137,8 +141,15 @@ func (c *Client) sendSyslog(ctx context.Context, events []futago.Event, repeats 
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
 	w := bufio.NewWriter(conn)
+	receiver, _ := netip.ParseAddrPort(conn.RemoteAddr().String()) // a simulated connection has none
+	isEcho := make([]bool, len(events))
+	for i := range events { // before any is remembered, because a page has no echo of its own lines
+		isEcho[i] = c.sent.isEcho(&events[i], receiver.Addr())
+	}
 	for i := range events {
-		_, _ = w.WriteString(c.d.Syslog.frame(line{&events[i], c.Names, repeats})) // Flush reports errors
+		if !isEcho[i] {
+			_, _ = w.WriteString(c.d.Syslog.frame(line{&events[i], c.Names, repeats, &c.sent})) // Flush reports errors
+		}
 	}
 	if err = w.Flush(); err != nil {
 		return err

@@ -1,6 +1,7 @@
 package destination
 
 import (
+	"net/netip"
 	"testing"
 	"time"
 
@@ -22,6 +23,26 @@ func TestSyslogFrame(t *testing.T) {
 	} {
 		if got := r.frame(line{Event: &e}); got != want {
 			t.Errorf("got  %q\nwant %q", got, want)
+		}
+	}
+}
+
+func TestOwnCopiesAreRecognised(t *testing.T) {
+	at := time.Date(2026, 12, 26, 9, 0, 0, 0, time.UTC)
+	web, relay := netip.MustParseAddrPort("192.0.2.1:514"), netip.MustParseAddrPort("192.0.2.9:514")
+	arrival := func(from netip.AddrPort, stamp time.Time, message string) *futago.Event {
+		return &futago.Event{At: at.Add(time.Second), Trap: futago.Trap{Source: from, Message: message, Syslog: &futago.SyslogFields{App: "sshd", Timestamp: stamp}}}
+	}
+	for text, receiver := range map[string]SyslogReceiver{" sshd: Accepted": {}, " Accepted": {Original: true}} {
+		var sent sentLines
+		first := arrival(web, at, "Accepted")
+		first.At = at
+		receiver.frame(line{Event: first, sent: &sent})
+		if !sent.isEcho(arrival(relay, at.Add(9*time.Hour), text), relay.Addr()) {
+			t.Errorf("%q is forwarded again", text)
+		}
+		if sent.isEcho(arrival(web, at, text), relay.Addr()) || sent.isEcho(arrival(relay, at.Add(time.Second), text), relay.Addr()) {
+			t.Errorf("another occurrence of %q is taken for a copy", text)
 		}
 	}
 }

@@ -45,6 +45,14 @@ type source struct {
 	state  expression // nil without a state
 	labels map[string]label
 	limits []limit
+	// detail is for the message of a fault.
+	detail []computed
+	// stateColumn is the first column that state reads.
+	stateColumn string
+	// onBattery is the key in labels of that condition, or "".
+	onBattery string
+	// isEnumeration says that it is an [Enumeration], whose labels are a MIB's.
+	further, summary, isEnumeration bool
 }
 
 type computed struct {
@@ -55,6 +63,8 @@ type computed struct {
 type label struct {
 	text    string
 	outcome monitoring.Outcome
+	// isNeutral says that it is no evidence of health or of a fault.
+	isNeutral bool
 }
 
 type limit struct {
@@ -97,24 +107,19 @@ func (b *builder) source(table string, s Source) (out *source, err error) {
 	if b.columns, err = absoluteColumns(s); err != nil {
 		return nil, err
 	}
-	out = &source{key: s.Key, columns: b.columns}
+	out = &source{key: s.Key, columns: b.columns, further: s.Further, summary: s.Summary}
 	switch {
 	case table != Sensors && (s.State != nil || s.Limits != nil):
 		return nil, invalidf("state and limits: are only for sensors")
+	case table != Sensors && (s.Further || s.Summary):
+		return nil, invalidf("further and summary: are only for sensors")
 	case len(s.Values) == 0 && s.State == nil:
 		return nil, invalidf("values: is required")
 	case s.Key == "" && (table == Sensors || table == Memory):
 		return nil, invalidf("key: is required")
 	}
-	for _, metric := range slices.Sorted(maps.Keys(s.Values)) {
-		if !slices.Contains(strings.Fields(metrics[table]), metric) {
-			return nil, inputfact.Unlisted("values", metric, strings.Fields(metrics[table]))
-		}
-		e, err := b.parse("values."+metric, s.Values[metric])
-		if err != nil {
-			return nil, err
-		}
-		out.values = append(out.values, computed{metric, e})
+	if out.values, err = b.metrics(table, "values", s.Values); err != nil {
+		return nil, err
 	}
 	if err := b.state(out, s.State); err != nil {
 		return nil, err
@@ -123,10 +128,29 @@ func (b *builder) source(table string, s Source) (out *source, err error) {
 	if len(out.rows) == 0 {
 		return nil, invalidf("values: no expression uses a column")
 	}
+	if s.State != nil {
+		if out.detail, err = b.metrics(table, "state.detail", s.State.Detail); err != nil {
+			return nil, err
+		}
+	}
 	if s.When != "" {
 		out.when, err = b.parse("when", s.When)
 	}
 	return out, cmp.Or(err, b.limits(out, s.Limits), b.key(out))
+}
+
+func (b *builder) metrics(table, field string, texts map[string]string) (list []computed, _ error) {
+	for _, metric := range slices.Sorted(maps.Keys(texts)) {
+		if !slices.Contains(strings.Fields(metrics[table]), metric) {
+			return nil, inputfact.Unlisted(field, metric, strings.Fields(metrics[table]))
+		}
+		e, err := b.parse(field+"."+metric, texts[metric])
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, computed{metric, e})
+	}
+	return list, nil
 }
 
 func absoluteColumns(s Source) (map[string]string, error) {
@@ -171,13 +195,25 @@ func (b *builder) state(out *source, s *State) (err error) {
 			if _, twice := out.labels[strings.ToLower(v)]; twice {
 				return invalidf("state: the value %.64q has two labels", v)
 			}
-			out.labels[strings.ToLower(v)] = label{cmp.Or(text, v), kind.outcome}
+			out.labels[strings.ToLower(v)] = label{text: cmp.Or(text, v), outcome: kind.outcome}
 		}
 	}
 	if len(s.OK) == 0 {
 		return invalidf("state.ok: is required")
 	}
-	out.state, err = b.parse("state.of", cmp.Or(s.Of, "state"))
+	out.onBattery = strings.ToLower(s.OnBattery)
+	if s.OnBattery != "" && out.labels[out.onBattery].outcome == "" {
+		return invalidf("state.on_battery: is not a value of warning or critical")
+	}
+	own := &builder{columns: b.columns}
+	out.state, err = own.parse("state.of", cmp.Or(s.Of, "state"))
+	b.patterns = append(b.patterns, own.patterns...)
+	for _, name := range own.used {
+		out.stateColumn = cmp.Or(out.stateColumn, name)
+		if !slices.Contains(b.used, name) {
+			b.used = append(b.used, name)
+		}
+	}
 	return err
 }
 

@@ -76,8 +76,8 @@ func TestShipped(t *testing.T) {
 		{"scale and precision", Sensors, "M.99.1.1.1.1.7=8; M.99.1.1.1.2.7=8; M.99.1.1.1.3.7=1; M.99.1.1.1.4.7=415000; M.99.1.1.1.5.7=1; M.47.1.1.1.1.7.7=Inlet", "Inlet [celsius=41.5] ok"},
 		{"the device's own limit", Sensors, "E.171.12.11.1.8.1.2.1=81; E.171.12.11.1.8.1.3.1=79; M.1.2.0=.E.171.10.1", "Temperature 1 degraded [celsius=81] the reading is 81 °C, above the device's limit of 79 °C"},
 		{"a placeholder is no temperature", Sensors, "E.25506.2.6.1.1.1.1.12.1=65535; E.25506.2.6.1.1.1.1.12.2=40", "2 [celsius=40]"},
-		{"a UPS on battery", Sensors, "M.33.1.2.1.0=2; M.33.1.2.4.0=80; M.33.1.4.1.0=5", "Battery [charge_percent=80] normal; Output source failed [] on battery"},
-		{"toner", Sensors, "M.43.11.1.1.6.1.1=Black; M.43.11.1.1.8.1.1=200; M.43.11.1.1.9.1.1=0; M.43.11.1.1.8.1.2=-2; M.43.11.1.1.9.1.2=-3", "Black degraded [level_percent=0] empty; the reading is 0%"},
+		{"a UPS on battery", Sensors, "M.33.1.2.1.0=2; M.33.1.2.4.0=80; M.33.1.4.1.0=5", "Battery [charge_percent=80] normal; Output source failed [] on battery; the charge is 80%"},
+		{"toner", Sensors, "M.43.11.1.1.6.1.1=Black; M.43.11.1.1.8.1.1=200; M.43.11.1.1.9.1.1=0; M.43.11.1.1.8.1.2=-2; M.43.11.1.1.9.1.2=-3", "Black degraded [level_percent=0] empty; the level is 0%; 1.2 [] available"},
 		{"a bad state has its reading", Sensors, "E.9.9.13.1.3.1.2.1=Inlet; E.9.9.13.1.3.1.3.1=70; E.9.9.13.1.3.1.6.1=3", "Temperature Inlet failed [celsius=70] the device reports the state critical; the reading is 70 °C"},
 		{
 			"inventory from two profiles", System, "M.1.1.0=Cisco IOS Software, Version 15.2(7)E4, RELEASE; M.1.2.0=.E.9.1.1; M.1.3.0=360000; M.47.1.1.1.1.5.9=3; M.47.1.1.1.1.11.9=S1; M.47.1.1.1.1.13.9=C2960",

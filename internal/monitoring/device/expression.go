@@ -1,6 +1,7 @@
 package device
 
 import (
+	"encoding/hex"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -21,6 +22,8 @@ type value struct {
 	text    string
 	number  float64
 	numeric bool
+	// label is the name that a MIB gives the number.
+	label string
 }
 
 // leadingNumber lets texts such as "41 C" and "12%" count as numbers, but not versions or addresses.
@@ -39,7 +42,7 @@ func numberValue(n float64) value {
 	if math.IsNaN(n) || math.IsInf(n, 0) {
 		return value{}
 	}
-	return value{strconv.FormatFloat(n, 'f', -1, 64), n, true}
+	return value{text: strconv.FormatFloat(n, 'f', -1, 64), number: n, numeric: true}
 }
 
 func truthValue(b bool) value {
@@ -160,7 +163,8 @@ func equal(x, y value) bool {
 	if x.numeric && y.numeric {
 		return x.number == y.number
 	}
-	return strings.EqualFold(x.text, y.text)
+	isLabel := func(number, text value) bool { return number.label != "" && strings.EqualFold(number.label, text.text) }
+	return strings.EqualFold(x.text, y.text) || isLabel(x, y) || isLabel(y, x)
 }
 
 var operators = map[token.Token]func(x, y value) value{
@@ -211,6 +215,8 @@ func (b *builder) call(n *ast.CallExpr) (expression, error) {
 			}
 			return value{}
 		}, nil
+	case signature == "bit 2":
+		return func(r row) value { return truthValue(hasBit(args[0](r).text, args[1](r).float())) }, nil
 	case signature == "match 2":
 		return b.match(args[0], n.Args[1])
 	case name != nil && name.Name == "first":
@@ -221,7 +227,16 @@ func (b *builder) call(n *ast.CallExpr) (expression, error) {
 			return v
 		}, nil
 	}
-	return nil, fmt.Errorf("the call at character %d is none of first(a, b, ...), only(value, condition), match(text, `pattern`) and pow(x, y)", n.Pos())
+	return nil, fmt.Errorf("the call at character %d is none of first(a, b, ...), only(value, condition), match(text, `pattern`), bit(octets, n) and pow(x, y)", n.Pos())
+}
+
+// hasBit reads an octet string in hexadecimal. Bit 0 is the highest of the first octet.
+func hasBit(text string, bit float64) bool {
+	octets, err := hex.DecodeString(strings.ReplaceAll(text, " ", ""))
+	if err != nil || !(bit >= 0 && bit < float64(8*len(octets))) {
+		return false
+	}
+	return octets[int(bit)/8]&(0x80>>(int(bit)%8)) != 0
 }
 
 // match gives the first group of a pattern, or without one the whole match.

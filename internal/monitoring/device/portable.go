@@ -11,6 +11,7 @@ type Portable struct {
 	// Names has the numeric form of each named OID, and Unknown the error of each that has none.
 	Names   map[string]string `json:"names,omitempty"`
 	Unknown map[string]string `json:"unknown,omitempty"`
+	MIBs    MIBs              `json:"mibs,omitzero"`
 }
 
 // NewPortable resolves the names in a site's profiles.
@@ -46,7 +47,7 @@ func (p Portable) add(oid string, resolve func(string) (string, error)) {
 
 // Set returns what [NewSet] returns on the leader.
 func (p Portable) Set() (*Set, error) {
-	return NewSet(p.Profiles, func(oid string) (string, error) {
+	set, err := NewSet(p.Profiles, func(oid string) (string, error) {
 		name, _, _ := strings.Cut(oid, ".")
 		if problem, unknown := p.Unknown[name]; unknown {
 			return "", errors.New(problem)
@@ -56,4 +57,8 @@ func (p Portable) Set() (*Set, error) {
 		}
 		return oid, nil
 	})
+	if err == nil {
+		set.Use(p.MIBs)
+	}
+	return set, err
 }

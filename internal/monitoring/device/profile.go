@@ -57,6 +57,9 @@ type Source struct {
 	Values  map[string]string `json:"values,omitempty" doc:"Expressions by metric."`
 	State   *State            `json:"state,omitempty"`
 	Limits  *Limits           `json:"limits,omitempty" doc:"The device's own limits of the only value."`
+	// Further keeps a new shipped source from the monitors of earlier templates.
+	Further bool `json:"further,omitzero" since:"8" doc:"Only monitors with all_states read this sensor."`
+	Summary bool `json:"summary,omitzero" since:"8" doc:"Its state sums up the device, so it raises no alert while another sensor is as bad."`
 }
 
 // State gives labels to the values of an expression. A value without one is no data.
@@ -66,6 +69,9 @@ type State struct {
 	Warning  map[string]string `json:"warning,omitempty"`
 	Critical map[string]string `json:"critical,omitempty"`
 	Absent   map[string]string `json:"absent,omitempty" doc:"An empty slot: a failure only if the part was there before."`
+	// OnBattery joins the alert with those of the rules whose condition is on-battery.
+	OnBattery string            `json:"on_battery,omitzero" since:"8" doc:"The value that says that a UPS has lost its input power."`
+	Detail    map[string]string `json:"detail,omitzero" since:"8" doc:"Expressions by metric, for the message of a fault. They are not stored."`
 }
 
 // Limits are expressions. A value beyond one is a problem; a limit that is missing or 0 is ignored.

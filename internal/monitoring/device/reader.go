@@ -10,9 +10,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device/snmpagent"
 	"github.com/futago/futago/internal/text/compiled"
+	"github.com/futago/futago/internal/trap/mib"
 )
 
 const (
@@ -37,6 +39,8 @@ const (
 // calls must not overlap.
 type Reader struct {
 	Table string
+	// AllStates is that of [monitoring.SNMP].
+	AllStates bool
 	// Missing, if set, reports whether items have vanished. Their source may be one that only
 	// an earlier Reader has seen, so every check then searches.
 	Missing func() bool
@@ -52,6 +56,7 @@ type Reader struct {
 	uptime uptime
 	// hadSerial and lostSerial say that the device has reported a serial number, and that the last check had none.
 	hadSerial, lostSerial bool
+	chassis               []string // as of the last search
 }
 
 // Read returns an error if the device did not answer every request.
@@ -65,11 +70,9 @@ func (r *Reader) Read(ctx context.Context, set *Set, agent snmpagent.Agent, now 
 	fresh := set != r.set || object != r.object || len(r.sources) == 0
 	detect, sources := fresh || r.lostSerial || now.Sub(r.detected) >= r.backoff || r.Missing != nil && r.Missing(), r.sources
 	if detect {
-		known := v.enterprises()
-		for _, s := range r.sources { // in case the search was cut short
-			known = append(known, s.enterprise())
+		if sources, err = r.search(v); err != nil {
+			return nil, err
 		}
-		sources = set.candidates(r.Table, object, known)
 	}
 	answered, err := v.readAll(ctx, sources)
 	if v.search.Err() != nil {
@@ -97,7 +100,7 @@ func (r *Reader) Read(ctx context.Context, set *Set, agent snmpagent.Agent, now 
 	if r.Table == System {
 		r.lostSerial = r.hadSerial && v.inventory.Serial == ""
 		r.hadSerial = r.hadSerial || v.inventory.Serial != ""
-		return r.uptime.read(agent, now, v.inventory)
+		return r.system(v, now, detect)
 	}
 	if r.Table == CPU && len(v.items)+len(v.unnamed) == 0 {
 		ticks, err := agent.Get(sysUpTime)
@@ -109,7 +112,40 @@ func (r *Reader) Read(ctx context.Context, set *Set, agent snmpagent.Agent, now 
 		}
 	}
 	r.distinguish(v)
+	v.deferSummaries()
 	return v.result(), nil
+}
+
+// search returns the sources that may suit the device.
+func (r *Reader) search(v *visit) ([]*source, error) {
+	known := v.enterprises()
+	for _, s := range r.sources { // in case the search was cut short
+		known = append(known, s.enterprise())
+	}
+	sources := v.set.candidates(r.Table, v.object, known)
+	if !r.AllStates {
+		return slices.DeleteFunc(sources, func(s *source) bool { return s.further }), nil
+	}
+	enumerations, err := v.present(v.set.enumerations(known, sources))
+	return append(sources, enumerations...), err
+}
+
+// deferSummaries leaves a fault to the sensor that names its part.
+func (v *visit) deferSummaries() {
+	rank := func(item *monitoring.Item) int {
+		return slices.Index([]monitoring.Outcome{monitoring.Degraded, monitoring.Failed}, item.Outcome)
+	}
+	worst := -1
+	for i := range v.items {
+		if !slices.Contains(v.summaries, i) {
+			worst = max(worst, rank(&v.items[i]))
+		}
+	}
+	for _, i := range v.summaries {
+		if item := &v.items[i]; rank(item) >= 0 && rank(item) <= worst {
+			item.Outcome, item.Message = monitoring.Pending, item.Message+"; another sensor reports the fault"
+		}
+	}
 }
 
 // distinguish keeps an item from taking the key of another that has the same name and vanishes.
@@ -153,6 +189,7 @@ type visit struct {
 	taken     int // rows
 	items     monitoring.Result
 	indexes   []string // of the items' rows
+	summaries []int    // places in items
 	inventory Inventory
 	unnamed   []monitoring.Item // sources with an OID name that no MIB defines
 }
@@ -205,10 +242,27 @@ func (v *visit) take(s *source, r row) {
 	case v.table == System:
 		v.inventory.fill(s, r)
 	default:
-		if item, ok := s.item(v.table, r); ok {
-			v.items, v.indexes = append(v.items, item), append(v.indexes, r.index)
+		item, ok := s.item(v.table, r)
+		if !ok {
+			return
 		}
+		if s.summary {
+			v.summaries = append(v.summaries, len(v.items))
+		}
+		if s.stateColumn != "" && s.onBattery == "" {
+			oid, _ := v.numeric(s.stateOID()) // the column has been read
+			item.Condition = alert.SensorFault(strings.TrimSuffix(oid+"."+r.index, "."))
+		}
+		v.items, v.indexes = append(v.items, item), append(v.indexes, r.index)
 	}
+}
+
+// numeric returns the OID of a column on this device.
+func (v *visit) numeric(oid string) (string, error) {
+	if strings.HasPrefix(oid, "{") {
+		oid = strings.NewReplacer(product, v.object, family, v.object[:max(0, strings.LastIndexByte(v.object, '.'))]).Replace(oid)
+	}
+	return v.set.resolve(oid)
 }
 
 // rows reads a source's columns, and returns its rows in the order of their indexes.
@@ -227,13 +281,15 @@ func (v *visit) rows(s *source) (rows []row, err error) {
 	} else if len(indexes) > 1 {
 		delete(indexes, "") // a single variable only accompanies the rows
 	}
-	for name := range s.columns {
+	labels := map[string]mib.Labels{}
+	for name, oid := range s.columns {
+		labels[name] = v.set.labels[oid]
 		if columns[name], err = v.column(s, name); err != nil {
 			return nil, err
 		}
 	}
 	for _, index := range slices.SortedFunc(maps.Keys(indexes), CompareOIDs) {
-		rows = append(rows, row{columns, index, v.search})
+		rows = append(rows, row{columns, index, v.search, labels})
 	}
 	return rows, nil
 }
@@ -245,7 +301,7 @@ func (v *visit) column(s *source, name string) (c column, err error) {
 	if c, read := v.read[oid]; read {
 		return c, nil
 	}
-	numeric, err := v.set.resolve(strings.NewReplacer(product, v.object, family, v.object[:max(0, strings.LastIndexByte(v.object, '.'))]).Replace(oid))
+	numeric, err := v.numeric(oid)
 	if err == nil && !arcs.MatchString(numeric) { // the device has no sysObjectID
 		return nil, nil
 	}

@@ -3,10 +3,13 @@ package device
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/text/compiled"
+	"github.com/futago/futago/internal/trap/mib"
 )
 
 // column is the texts of an OID by row index. A single variable has the index "".
@@ -17,6 +20,7 @@ type row struct {
 	columns map[string]column
 	index   string
 	search  *compiled.Search
+	labels  map[string]mib.Labels // by column
 }
 
 // get reads a column at the row's index, or else at the longest beginning of it that the column
@@ -24,7 +28,9 @@ type row struct {
 func (r row) get(name string) value {
 	for index := r.index; ; index = index[:max(0, strings.LastIndexByte(index, '.'))] {
 		if text, found := r.columns[name][index]; found || index == "" {
-			return textValue(text)
+			v := textValue(text)
+			v.label = r.labels[name][v.text]
+			return v
 		}
 	}
 }
@@ -54,11 +60,7 @@ func tidyKey(key string) string {
 
 // item returns false for a row without a usable value or state.
 func (s *source) item(table string, r row) (item monitoring.Item, ok bool) {
-	for _, v := range s.values {
-		if n := v.expression(r); n.numeric && plausible(table, v.metric, n.number) {
-			item = item.With(v.metric, math.Round(n.number*1e6)/1e6) // scales leave binary fractions
-		}
-	}
+	item.Values = measured(table, s.values, r)
 	var state value
 	if s.state != nil {
 		state = s.state(r)
@@ -67,23 +69,69 @@ func (s *source) item(table string, r row) (item monitoring.Item, ok bool) {
 		return item, false
 	}
 	item.Key = s.name(r)
+	if s.isEnumeration {
+		item.Key = strings.TrimSuffix(item.Key, " 0") // a single variable
+	}
 	if !state.missing() {
-		l, known := s.labels[strings.ToLower(state.text)]
-		if !known {
-			l = label{fmt.Sprintf("the state %.64q is not in profile %s", state.text, s.profile), monitoring.NoData}
-		}
-		item.Outcome, item.Message = l.outcome, l.text
-		if l.text == "warning" || l.text == "critical" { // alone, it would only repeat the alert's priority
-			item.Message = "the device reports the state " + l.text
-		}
-		if len(item.Values) > 0 && (l.outcome == monitoring.Failed || l.outcome == monitoring.Degraded) { // a notification has only the message
-			item.Message += "; the reading is " + monitoring.WithUnit(item.Values[0].Metric, item.Values[0].Value)
-		}
+		s.judge(&item, state, r)
 	}
 	if item.Outcome == monitoring.Down {
 		item.Values = nil // an empty slot reads 0
 	}
 	return s.limited(item, r), true
+}
+
+// measured returns the usable values of a row.
+func measured(table string, list []computed, r row) (values []monitoring.Value) {
+	for _, v := range list {
+		if n := v.expression(r); n.numeric && plausible(table, v.metric, n.number) {
+			values = append(values, monitoring.Value{Metric: v.metric, Value: math.Round(n.number*1e6) / 1e6}) // scales leave binary fractions
+		}
+	}
+	return values
+}
+
+// judge gives an item the outcome of its state.
+func (s *source) judge(item *monitoring.Item, state value, r row) {
+	key := strings.ToLower(state.text)
+	l, known := s.labels[key]
+	if !known && state.label != "" {
+		key = strings.ToLower(state.label)
+		l, known = s.labels[key]
+	}
+	switch {
+	case known:
+	case s.isEnumeration:
+		l = label{text: fmt.Sprintf("the state %.64q is not in the MIB", state.text), isNeutral: true}
+	default:
+		l = label{text: fmt.Sprintf("the state %.64q is not in profile %s", state.text, s.profile), outcome: monitoring.NoData}
+	}
+	item.Outcome, item.Message, item.Inapplicable = l.outcome, l.text, l.isNeutral
+	if l.text == "warning" || l.text == "critical" { // alone, it would only repeat the alert's priority
+		item.Message = "the device reports the state " + l.text
+	}
+	isFault := l.outcome == monitoring.Failed || l.outcome == monitoring.Degraded
+	if isFault { // a notification has only the message
+		item.Message += readingOf(slices.Concat(measured(Sensors, s.detail, r), item.Values))
+	}
+	if s.onBattery != "" && (key == s.onBattery || l.outcome == "") {
+		item.Condition = alert.OnBattery
+	}
+}
+
+// readingOf returns the clause that gives a sensor's values, or "". It names those whose unit says too little.
+func readingOf(values []monitoring.Value) string {
+	names := map[string]string{"charge_percent": "the charge is ", "runtime_minutes": "the remaining time is ", "load_percent": "the load is ", "level_percent": "the level is "}
+	var named []string
+	for _, v := range values {
+		if name := names[v.Metric]; name != "" {
+			named = append(named, "; "+name+monitoring.WithUnit(v.Metric, v.Value))
+		}
+	}
+	if len(named) > 0 || len(values) == 0 {
+		return strings.Join(named, "")
+	}
+	return "; the reading is " + monitoring.WithUnit(values[0].Metric, values[0].Value)
 }
 
 // plausible leaves out what devices report in place of a reading, such as 65535 degrees.

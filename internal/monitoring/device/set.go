@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -46,6 +47,11 @@ var shipped = sync.OnceValue(func() (all []*program) {
 type Set struct {
 	programs []*program
 	resolve  func(oid string) (string, error)
+
+	// enumerates says that the columns of MIBs are sensors too. uploaded has the site's, by enterprise.
+	enumerates bool
+	uploaded   map[string][]*source
+	labels     map[string]mib.Labels // see [MIBs.Labels]
 }
 
 // NewSet returns the shipped profiles, with those of a site added or in their place. Resolve
@@ -55,6 +61,7 @@ func NewSet(site []Profile, resolve func(oid string) (string, error)) (*Set, err
 	if err != nil {
 		return nil, err
 	}
+	s.enumerates = !slices.ContainsFunc(site, func(own Profile) bool { return own.Name == enumerated && own.Disabled })
 	for _, p := range shipped() {
 		if !slices.ContainsFunc(site, func(own Profile) bool { return own.Name == p.Name }) {
 			s.programs = append(s.programs, p)

@@ -2,7 +2,9 @@ package device
 
 import (
 	"fmt"
+	"maps"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -35,6 +37,38 @@ func (i *Inventory) identify(agent snmpagent.Agent) (err error) {
 		i.Engine, err = agent.Get(SNMPEngineID)
 	}
 	return err
+}
+
+// system returns the only item of that table. The members of a stack are listed again with each search.
+func (r *Reader) system(v *visit, now time.Time, isSearch bool) (_ monitoring.Result, err error) {
+	if isSearch {
+		if r.chassis, err = v.chassis(); err != nil {
+			return nil, err
+		}
+	}
+	result, err := r.uptime.read(v.Agent, now, v.inventory)
+	if err == nil && len(r.chassis) > 1 {
+		result[0].Chassis = slices.Clone(r.chassis)
+	}
+	return result, err
+}
+
+// chassis returns the serial number of each chassis in the ENTITY-MIB.
+func (v *visit) chassis() (serials []string, err error) {
+	const entPhysicalClass, entPhysicalSerialNum, chassis = "1.3.6.1.2.1.47.1.1.1.1.5", "1.3.6.1.2.1.47.1.1.1.1.11.", "3"
+	classes, isRead := v.read[entPhysicalClass]
+	if !isRead {
+		classes, err = v.Walk(entPhysicalClass)
+	}
+	for _, index := range slices.SortedFunc(maps.Keys(classes), CompareOIDs) {
+		if err != nil || classes[index] != chassis || len(serials) == monitoring.MaxChassis {
+			continue
+		}
+		var serial string
+		serial, err = v.Get(entPhysicalSerialNum + index)
+		serials = append(serials, serial)
+	}
+	return serials, err
 }
 
 // String lists the fields that are known.

@@ -77,7 +77,7 @@ var Classes = []Declaration{
 	{Continues, "Alerts follow the next results.", []string{
 		"alert", "alert counters", "alert failures", "alert recovery", "route usage", "monitor waits", "event rule starts", "event rule tally",
 		"rejected accounts", "next end dates", "steady sender", "discovery notice", "backup state", "retention initialised",
-		"monitor ports", "monitor strangers",
+		"monitor partners", "monitor ports", "monitor strangers",
 	}},
 	{Continues, "Alerts of jobs follow the sessions and the work.", []string{
 		"stuck session", "job blockage", "missed deadline", "missed trigger start", "job session notifications", "job unit failures", "job result session",

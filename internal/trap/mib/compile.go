@@ -127,7 +127,9 @@ func (c *compiler) module(s *scope) (Module, error) {
 		if err != nil {
 			return m, err
 		}
-		m.Objects = append(m.Objects, Object{Name: d.text, OID: oid, Trap: d.trap, Labels: c.enumeration(s, d.syntax), Format: c.format(s, d.syntax)})
+		o := Object{Name: d.text, OID: oid, Trap: d.trap, Labels: c.enumeration(s, d.syntax), Format: c.format(s, d.syntax)}
+		o.NoReading = o.Labels != nil && d.access != "" && d.access != "read-only"
+		m.Objects = append(m.Objects, o)
 	}
 	for name, t := range s.types {
 		if labels := c.enumeration(s, t); labels != nil {

@@ -21,6 +21,7 @@ type definition struct {
 	path   []string
 	trap   bool
 	syntax syntax
+	access string
 }
 
 // syntax is an enumeration or the name of another type.
@@ -161,6 +162,8 @@ func (p *parser) definition() error {
 		switch {
 		case word == "SYNTAX" && macro == "OBJECT-TYPE":
 			d.syntax = p.syntax()
+		case word == "ACCESS" || word == "MAX-ACCESS":
+			d.access = p.peek(0)
 		case word == "ENTERPRISE" && !p.oid(d):
 			d.parent = p.peek(0)
 		}

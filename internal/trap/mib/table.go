@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"maps"
 	"strconv"
 	"strings"
@@ -33,6 +34,8 @@ type Object struct {
 	Trap   bool   `json:"trap,omitempty"`
 	Labels Labels `json:"labels,omitempty"`
 	Format string `json:"format,omitzero" since:"7" enum:"mac,date" doc:"What the octets of its values are."`
+	// NoReading is absent from the modules that an earlier release has compiled.
+	NoReading bool `json:"no_reading,omitzero" since:"8" doc:"It has labels, and is not read-only: a setting, an index, or only part of traps."`
 }
 
 // Traps counts the module's notifications.
@@ -150,6 +153,22 @@ func (t *Table) find(oid string) (Object, string) {
 		}
 	}
 	return Object{}, oid
+}
+
+// Object returns the named OID at or above a variable.
+func (t *Table) Object(oid string) Object {
+	o, _ := t.find(strings.TrimPrefix(oid, "."))
+	return o
+}
+
+// Objects yields every named OID once, in no order.
+func (t *Table) Objects() iter.Seq[*Object] { return maps.Values(t.byOID) }
+
+// DropAccess removes what a cluster below version 8 cannot store.
+func (m *Module) DropAccess() {
+	for i := range m.Objects {
+		m.Objects[i].NoReading = false
+	}
 }
 
 // Line describes a trap with names, as in "linkDown ifIndex.3=3, ifOperStatus.3=down(2)".

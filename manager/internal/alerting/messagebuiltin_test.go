@@ -36,7 +36,7 @@ func builtInEpisodes(t *testing.T) (list []episode) {
 		switch s.name {
 		case monitoring.AgentConnection:
 			begin.Source, begin.Node = alert.FromMonitor, "db1"
-		case "agent-conflict", "host-crashed", "out-of-memory":
+		case "agent-conflict", alert.DeviceFailover, "host-crashed", "out-of-memory":
 			begin.Node = "db1"
 		}
 		x := episode{title: "built-in " + s.name}
@@ -172,6 +172,7 @@ func jobSamples() []builtInSample {
 
 func hostSamples() []builtInSample {
 	return []builtInSample{
+		{alert.DeviceFailover, "", alert.Warning, alertfact.DeviceFailedOver.New("serial", "FOC1", "FOC2"), nil},
 		{"host-crashed", "", alert.Warning, alertfact.HostCrashed.New(problemStart.Add(-time.Minute)), nil},
 		{"out-of-memory", "java", alert.Warning, alertfact.OutOfMemory.New("java"), nil},
 	}

@@ -69,6 +69,7 @@ func monitorEpisode(s *replicatest.Solo, m *monitoring.Monitor, what string, bad
 	var state monitoring.State
 	policy, healthy := monitoring.NewPolicy(m), sampleItem(m, "")
 	signalsOf := func(item monitoring.Item) (signals []alert.Signal) {
+		item.Port.Chosen = true
 		r := monitoring.Result{item}
 		if m.SystemdUnits != nil && item.Key != "" { // a unit is listed beside its host
 			r = monitoring.Result{healthy, item}

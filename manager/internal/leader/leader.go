@@ -236,7 +236,7 @@ func (t *Term) tasks() []func(context.Context) {
 		forwarding.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Gate: &t.forwarding, Dial: h.Dial}.Run,
 		t.Remote.Run,
 		t.Alerts.Run,
-		rules.Runner{Env: env, Sink: t.Alerts, Ended: t.Alerts.TakeEndedRules, PortName: t.Monitors.PortName}.Run,
+		rules.Runner{Env: env, Sink: t.Alerts, Ended: t.Alerts.TakeEndedRules, Polls: t.Monitors}.Run,
 		coordinator.Alerts{Env: env, Sink: t.Alerts, Coordinator: t.Groups, Outages: t.Outages}.Run,
 		h.ResealStarts,
 		catalog.SecretKeeper{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Run,

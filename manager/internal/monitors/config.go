@@ -45,7 +45,9 @@ type config struct {
 	contacts func() map[futago.FacilityID][]*instance // see findContacts, which runs on first use
 	// primaries is findPrimaries, likewise.
 	primaries func() primaries
-	templates []templates.Template // the site's own
+	// partPollers is findPartPollers, likewise.
+	partPollers func() map[futago.FacilityID][]*instance
+	templates   []templates.Template // the site's own
 
 	keys     resource.Keys
 	devices  func() (*deviceData, error)               // loads them on first use
@@ -169,6 +171,7 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	c.setCredentials(credentials, old)
 	c.expand(list, old, monitoring.MaxPairs)
 	c.primaries = sync.OnceValue(c.findPrimaries)
+	c.partPollers = sync.OnceValue(c.findPartPollers)
 	c.contacts = sync.OnceValue(c.findContacts)
 	c.planAgents()
 	c.planRelays()
@@ -200,7 +203,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 		in.stop()
 		if next := c.find(in.target); next != nil {
 			next.state, next.at, next.stored = in.state, in.at, in.stored
-			next.sampling = in.sampling
+			next.sampling, next.eventPolls = in.sampling, in.eventPolls
 			next.inheritDemand(in)
 			e.succeed(in, next)
 		} else {
@@ -220,6 +223,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 		e.signals = append(e.signals, c.relaySignal())
 	}
 	e.pruneIdentities(c)
+	e.pruneEvents(c)
 	e.config.Store(c)
 	e.mu.Unlock()
 	for _, in := range added {

@@ -20,12 +20,16 @@ func watchProfiles(names *task.View[*mib.Table]) *task.View[*device.Set] {
 		if err := cmp.Or(errNames, err); err != nil {
 			return nil, err
 		}
-		return device.NewSet(own, table.Resolve)
+		set, err := device.NewSet(own, table.Resolve)
+		if err == nil {
+			set.Use(device.NewMIBs(own, table))
+		}
+		return set, err
 	}, names, task.Class(device.Profiles.Class))
 }
 
 func (e *Engine) deviceChecker(table string, in *instance) monitoring.Checker {
-	reader := &device.Reader{Table: table, Missing: func() bool {
+	reader := &device.Reader{Table: table, AllStates: in.policy.SNMP.AllStates, Missing: func() bool {
 		e.mu.Lock()
 		defer e.mu.Unlock()
 		id := e.identities[in.node]
@@ -41,8 +45,21 @@ func (e *Engine) deviceChecker(table string, in *instance) monitoring.Checker {
 	})
 }
 
-// Walk reads a page of a node's SNMP variables.
-func (e *Engine) Walk(ctx context.Context, q device.WalkRequest) (page device.WalkPage, _ error) {
+// Walk reads a page of a node's SNMP variables, with the labels of their values.
+func (e *Engine) Walk(ctx context.Context, q device.WalkRequest) (device.WalkPage, error) {
+	page, err := e.walk(ctx, q)
+	if err != nil {
+		return page, err
+	}
+	names, err := e.currentNames(ctx)
+	for i := 0; err == nil && i < len(page.Variables); i++ {
+		v := &page.Variables[i]
+		v.Label = names.Object(v.OID).Labels[v.Value]
+	}
+	return page, err
+}
+
+func (e *Engine) walk(ctx context.Context, q device.WalkRequest) (page device.WalkPage, _ error) {
 	c, err := e.current(ctx)
 	if err != nil {
 		return page, err

@@ -75,15 +75,16 @@ type Engine struct {
 	doubtful   *queuePart // of a failed commit; guarded by committing
 
 	mu       sync.Mutex // guards the rest, and the mutable fields of instances
-	ports    portNames
-	problems int  // open alerts as of the last sweep
-	divides  bool // see dividesAlerts
+	problems int        // open alerts as of the last sweep
+	divides  bool       // see dividesAlerts
 	signals  []alert.Signal
 	writes   []record.Doc
 	// inventories are what devices have reported, and their nodes lack.
 	inventories map[futago.FacilityID]*futago.Inventory
 	identities  map[futago.FacilityID]*identity
 	shutdowns   map[futago.FacilityID]shutdown
+	// events are those about each node's parts that no poll has settled yet.
+	events map[futago.FacilityID]map[alert.PartCondition]partEvent
 }
 
 // New creates the engine of a leadership term.
@@ -93,7 +94,7 @@ func New(term context.Context, env task.Env, o Options) *Engine {
 		env: env, o: o, term: term, views: newViews(o.Keys, names), names: names, profiles: watchProfiles(names),
 		wake: make(chan struct{}, 1), committing: task.NewMutex(),
 		inventories: map[futago.FacilityID]*futago.Inventory{}, identities: map[futago.FacilityID]*identity{},
-		shutdowns: map[futago.FacilityID]shutdown{},
+		shutdowns: map[futago.FacilityID]shutdown{}, events: map[futago.FacilityID]map[alert.PartCondition]partEvent{},
 	}
 	e.queries = e.newQueries()
 	return e

@@ -20,7 +20,7 @@ import (
 //
 //   - An identifying check is healthy only if it matches what the node had from its source.
 //     What cannot be compared is unknown, and the node keeps it.
-//   - A device that differs is a stranger, and is recorded in the log. The record ends when the
+//   - A device that differs, and is none of the node's [partners], is a stranger. Its record ends when the
 //     same source matches the node again, or when the node's inventory no longer differs from it.
 
 const (
@@ -38,7 +38,10 @@ type identity struct {
 	strangers  sightings // as stored in strangerRecords
 	unverified sightings // by the latest checks
 	// engines has when the node's SNMP engine and the latest one were last read.
-	engines map[string]time.Time
+	engines  map[string]time.Time
+	partners partners
+	// failedOverTo is the node's next inventory, until that is stored.
+	failedOverTo *futago.Inventory
 }
 
 // difference returns how a recorded stranger differs from a node. id may be nil.
@@ -53,7 +56,7 @@ func (id *identity) difference(had *futago.Inventory) (_ monitoring.Difference, 
 // identityOf creates it if necessary. The caller holds mu.
 func (e *Engine) identityOf(node futago.FacilityID) *identity {
 	if e.identities[node] == nil {
-		e.identities[node] = &identity{sightings{}, sightings{}, map[string]time.Time{}}
+		e.identities[node] = &identity{strangers: sightings{}, unverified: sightings{}, engines: map[string]time.Time{}}
 	}
 	return e.identities[node]
 }
@@ -107,9 +110,10 @@ func (e *Engine) verifyIdentity(in *instance, at time.Time, r monitoring.Result,
 	current := scheduled && !in.stopped
 	if source != "" && registered {
 		id = e.identityOf(in.node)
+		n.Inventory = e.followPartner(in, &n, r, current)
 		before := id.strangers[source]
 		if !current {
-			id = &identity{maps.Clone(id.strangers), sightings{}, maps.Clone(id.engines)}
+			id = &identity{strangers: maps.Clone(id.strangers), unverified: sightings{}, engines: maps.Clone(id.engines)}
 		}
 		problem := e.identify(id, in, n.Inventory, at, r)
 		if current && !sameInventory(before, id.strangers[source]) {
@@ -254,6 +258,7 @@ func (e *Engine) pruneIdentities(c *config) {
 			_, unverified := monitoring.Unverified(source.Part(n.Inventory), seen)
 			return !unverified
 		})
+		e.prunePartners(node, id, n.Inventory)
 		if len(id.strangers) < recorded {
 			e.storeStrangers(node)
 		}

@@ -24,10 +24,11 @@ import (
 type simDevice struct {
 	futago.Inventory
 	started time.Time
+	chassis []string
 }
 
 func oldDevice(name, serial, engine, key string) simDevice {
-	return simDevice{futago.Inventory{SystemName: name, Serial: serial, Engine: engine, HostKey: key}, time.Now().Add(-time.Hour)}
+	return simDevice{futago.Inventory{SystemName: name, Serial: serial, Engine: engine, HostKey: key}, time.Now().Add(-time.Hour), nil}
 }
 
 // manner is how a device answers a protocol.
@@ -74,7 +75,7 @@ func (a *address) check(_ context.Context, c *monitoring.Check, _ *futago.Node) 
 		return monitoring.Result{{Outcome: monitoring.Failed, Message: "no reply"}}
 	}
 	uptime := time.Since(a.device.started)
-	item := monitoring.Item{Inventory: source.Part(&a.device.Inventory), AgentUptime: new(futago.Duration(uptime))}
+	item := monitoring.Item{Inventory: source.Part(&a.device.Inventory), AgentUptime: new(futago.Duration(uptime)), Chassis: a.device.chassis}
 	return monitoring.Result{item.With("uptime_seconds", uptime.Seconds())}
 }
 
@@ -119,6 +120,22 @@ func (a *address) accept() bool {
 	a.Edit(func(e *repository.Edit) error {
 		return e.PutNode(futago.Node{ID: "gw", Platform: futago.PlatformLinux, Inventory: device})
 	})
+	time.Sleep(12 * time.Second)
+	return true
+}
+
+// replace is accept for a device that takes the place of the node's, which is then a stranger.
+func (a *address) replace() bool {
+	device := a.statuses()["ping"].Device
+	if device == nil {
+		return false
+	}
+	for _, inventory := range []*futago.Inventory{nil, device} {
+		a.Edit(func(e *repository.Edit) error {
+			return e.PutNode(futago.Node{ID: "gw", Platform: futago.PlatformLinux, Inventory: inventory})
+		})
+		a.statuses() // the engine has read the node
+	}
 	time.Sleep(12 * time.Second)
 	return true
 }
@@ -302,7 +319,7 @@ func (w *takeovers) step() {
 		if w.manners[monitoring.FromSNMP] == hides || w.manners[monitoring.FromSSH] == hides {
 			return // accepting would give up the identity
 		}
-		if w.accept() != (len(w.seen) > 0) {
+		if w.replace() != (len(w.seen) > 0) {
 			w.Fatalf("the devices to accept are %v", w.seen)
 		}
 		maps.Copy(w.owner, w.seen)

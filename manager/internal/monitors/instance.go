@@ -28,7 +28,7 @@ type instance struct {
 	policy     *monitoring.Policy
 	host       *futago.Node
 	assignment *monitoring.Assignment // nil if the leader checks
-	schedule   *monitoring.Schedule   // belongs to Engine.Run
+	schedule   *monitoring.Schedule   // Engine.mu guards the field
 
 	via     futago.FacilityID // the relay, if any
 	devices *deviceData       // what a relayed SNMP check was made with
@@ -61,6 +61,7 @@ type instance struct {
 	stopped   bool
 	// explainers are those of the latest result's items, by key.
 	explainers map[string][]alert.Explainer
+	eventPolls eventPolls
 	// isHurried says that another alert's message waits for this instance; see [config.hurry].
 	isHurried bool
 	// failedWithSession says that the latest check has failed although it could sign in.
@@ -128,7 +129,10 @@ func (e *Engine) start(ctx context.Context, in *instance, within time.Duration) 
 	if in.policy.PromQL != nil {
 		add = e.scheduler.AddQuery
 	}
-	in.schedule = add(in.String(), in.policy.Interval(), within, func(due time.Time) { e.guardedCheck(ctx, in, e.afterResuming(ctx, in, due)) })
+	schedule := add(in.String(), in.policy.Interval(), within, func(due time.Time) { e.guardedCheck(ctx, in, e.afterResuming(ctx, in, due)) })
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	in.schedule = schedule
 }
 
 // wall converts the time of a timer to the manager's clock, which a simulation may have stepped.
@@ -168,7 +172,7 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 	paused := in.hanging && start.Before(e.o.Outages.Resumed()) // the timeout is this host's fault
 	if ctx.Err() == nil && !paused {
 		result = e.explainRefusal(ctx, in, result)
-		result = in.policy.Select(result) // not in the shared queue, because patterns can be slow
+		result = e.selected(in, result) // not in the shared queue, because patterns can be slow
 		cpuqueue.Run(func() { e.evaluate(in, at, result, true) })
 	}
 }

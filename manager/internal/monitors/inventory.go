@@ -40,6 +40,18 @@ func (e *Engine) storeInventories(ctx context.Context, replica *task.Replica) {
 	x := replica.Machine.Index(private.Key{})
 	var change futago.RepositoryChange
 	e.mu.Lock()
+	for node, id := range e.identities {
+		if id.failedOverTo == nil || len(change.Nodes) == maxInventories {
+			continue
+		}
+		if n, found := x.Node(node); found && n.Inventory != nil && !sameInventory(n.Inventory, id.failedOverTo) {
+			n.Inventory = id.failedOverTo
+			change.Nodes = append(change.Nodes, n)
+			delete(e.inventories, node)
+		} else {
+			id.failedOverTo = nil
+		}
+	}
 	ids := slices.Sorted(maps.Keys(e.inventories))
 	for _, id := range ids[:min(len(ids), maxInventories)] {
 		n, found := x.Node(id)

@@ -36,6 +36,7 @@ func (in *instance) inheritDemand(old *instance) {
 func (e *Engine) demandResults(c *config, stale map[*instance][]alert.Subject, waiting map[*instance]bool) {
 	now, left := time.Now(), maxRechecks
 	for _, in := range c.instances {
+		e.pollForEvents(c, in)
 		alerts := stale[in]
 		// The parents' checks may miss a short outage, which must not be notified as if it lasted.
 		aging := waiting[in] && in.demand == nil && now.Sub(in.awaited) > shortInterval
@@ -94,7 +95,7 @@ func (e *Engine) recheck(c *config, in *instance) {
 // observeRecheck evaluates an agent's answer. That bypasses the agent's outbox and has the leader's time, so it is
 // in no order with the scheduled results. Prometheus refuses a series out of order, so the history gets it only if it must.
 func (e *Engine) observeRecheck(in *instance, at time.Time, r monitoring.Result) {
-	r = in.policy.Select(e.ofAgent(in, r))
+	r = e.selected(in, e.ofAgent(in, r))
 	r = e.verifyIdentity(in, at, r, true)
 	if e.historyNeeds(in, at, r) {
 		e.recordAndJudge(in, at, r, true)

@@ -252,7 +252,7 @@ func (d delivery) observe(in *instance, at time.Time, r monitoring.Result) (chan
 		}
 		resumed = l.resumed
 	})
-	r = in.policy.Select(r)
+	r = e.selected(in, r)
 	e.mu.Lock()
 	superseded := earlier && !at.After(in.at)
 	// A relay that has lost its own network finds every node down. Only one check after the outage must confirm it.

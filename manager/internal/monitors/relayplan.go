@@ -59,6 +59,7 @@ func watchDeviceData(names *task.View[*mib.Table]) *task.View[*deviceData] {
 		if err != nil {
 			return nil, err
 		}
+		portable.MIBs = device.NewMIBs(site, table)
 		doc, err := json.Marshal(portable)
 		return &deviceData{table, doc, resource.Revision(doc)}, err
 	}, names, task.Class(device.Profiles.Class))

@@ -35,7 +35,7 @@ const (
 
 // observe evaluates a result of the leader or an agent.
 func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (changed bool) {
-	return e.evaluate(in, at, in.policy.Select(e.ofAgent(in, r)), true)
+	return e.evaluate(in, at, e.selected(in, e.ofAgent(in, r)), true)
 }
 
 // evaluate takes the selected items. Every scheduled result passes here. Unless it comes
@@ -76,7 +76,7 @@ func (e *Engine) judge(in *instance, at time.Time, r monitoring.Result, checked 
 	if checked {
 		in.at, in.awaited, in.inquiry = at, time.Now(), inquiry{}
 	}
-	e.notePorts(in.node, r)
+	r, ends := e.weighEvents(in, at, r)
 	wasUp := in.state.Answers(in.policy)
 	in.state.Undivided = !e.dividesAlerts()
 	in.explainers = e.config.Load().explainersOf(in, e.env.Now(), r)
@@ -93,6 +93,10 @@ func (e *Engine) judge(in *instance, at time.Time, r monitoring.Result, checked 
 		e.signals = append(e.signals, s)
 		e.notify()
 	}
+	if len(ends) > 0 {
+		e.signals = append(e.signals, ends...)
+		e.notify()
+	}
 	if showsAll && in.state.Settled() {
 		in.settled = at
 	}
@@ -101,15 +105,18 @@ func (e *Engine) judge(in *instance, at time.Time, r monitoring.Result, checked 
 	e.satisfy(in, at, r)
 	e.refresh(in)
 	e.remember(in)
-	return len(changes) > 0
+	return len(changes)+len(ends) > 0
 }
 
 // signal returns what tells an alert of a verdict.
 func (in *instance) signal(v monitoring.Verdict, kind alert.SignalKind) alert.Signal {
+	if v.Concern == alert.Threshold {
+		v.Condition = ""
+	}
 	return alert.Signal{
 		Subject: in.subject(v.Key).Of(v.Concern), Kind: kind, Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(),
 		Detail: v.Detail, Exceeded: v.Exceeded, Exact: v.Exact, Degraded: v.Degraded, Labels: v.Labels, Annotations: v.Annotations, Renews: v.Returned && kind == alert.Current,
-		Explainers: in.explainersOf(v.Key, v.Concern), FirstSeen: v.Began,
+		Explainers: in.explainersOf(v.Key, v.Concern), FirstSeen: v.Began, Condition: v.Condition,
 	}
 }
 
@@ -327,7 +334,7 @@ func (e *Engine) restore(ctx context.Context, r record.Reader, c *config) error 
 	defer e.mu.Unlock()
 	e.dividesAlerts() // while the replica is known to be open
 	err := e.restoreMemories(ctx, r, c)
-	return cmp.Or(err, e.restoreStrangers(ctx, r), e.pruneWaits(ctx, r, c), eachProblem(ctx, r, func(t target, a *alert.Alert) {
+	return cmp.Or(err, e.restoreStrangers(ctx, r), e.restorePartners(ctx, r), e.pruneWaits(ctx, r, c), eachProblem(ctx, r, func(t target, a *alert.Alert) {
 		in := c.owner(t)
 		if in == nil || !in.state.Adopt(in.policy, a) {
 			why := c.whyRetired(t)

@@ -5,6 +5,8 @@ import (
 	"context"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/manager/internal/task"
@@ -32,16 +34,36 @@ func (e *Engine) namedSNMPChecker(named monitoring.SNMP, n *futago.Node) monitor
 	}
 }
 
-func (e *Engine) resolveNames(ctx context.Context, c monitoring.SNMP) (monitoring.SNMP, error) {
+func (e *Engine) currentNames(ctx context.Context) (*mib.Table, error) {
 	replica, err := e.env.Replica()
 	if err != nil {
-		return c, err
+		return nil, err
 	}
-	names, err := e.names.Get(ctx, replica)
+	return e.names.Get(ctx, replica)
+}
+
+func (e *Engine) resolveNames(ctx context.Context, c monitoring.SNMP) (monitoring.SNMP, error) {
+	names, err := e.currentNames(ctx)
 	if err != nil {
 		return c, err
 	}
 	return numericOIDs(names, c)
+}
+
+// withNames adds to the result of an SNMP check what only the leader knows: the labels of its values, and the name of its credential.
+func (e *Engine) withNames(in *instance, r monitoring.Result) monitoring.Result {
+	s := in.policy.SNMP
+	switch {
+	case s == nil:
+	case r.FailedWhole() && fact.Is(r[0].Fact, alertfact.SNMPUserRejected) && in.credential != nil:
+		r[0] = r[0].Saying(alertfact.SNMPUserRejected.New(fact.Arg(r[0].Fact, "user"), fact.Arg(r[0].Fact, "field"), in.credential.Name))
+	case s.Table == "":
+		if names, err := e.currentNames(e.term); err == nil { // otherwise the numbers stay
+			oid, _ := names.Resolve(cmp.Or(s.Get, s.Walk)) // the check has reported an unknown name
+			return s.Labelled(r, names.Object(oid).Labels)
+		}
+	}
+	return r
 }
 
 func numericOIDs(names *mib.Table, c monitoring.SNMP) (_ monitoring.SNMP, err error) {

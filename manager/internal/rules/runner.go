@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
@@ -30,8 +31,18 @@ type Runner struct {
 	Sink alert.Sink
 	// Ended returns the subjects whose alerts have ended without a signal, since its last call. It is optional.
 	Ended func() []alert.Subject
-	// PortName is that of [eventrule.Config].
-	PortName func(node futago.FacilityID, index string) string
+	// Polls is optional.
+	Polls Polls
+}
+
+// Polls are the monitors of the parts that events are about.
+type Polls interface {
+	// AwaitPorts waits briefly until FindPort knows what earlier leaders have polled.
+	AwaitPorts(ctx context.Context)
+	// FindPort is an [eventrule.PortFinder].
+	FindPort(node futago.FacilityID, name, index string) (eventrule.Port, bool)
+	// NoteEvents is given the committed signals of rules. Onset is the time of their events.
+	NoteEvents(signals []alert.Signal)
 }
 
 // Run works until ctx is done.
@@ -74,6 +85,10 @@ func (r Runner) open(ctx context.Context, replica *task.Replica) (*run, error) {
 		return nil, err
 	}
 	x := &run{Runner: r, replica: replica, feed: newFeed(replica.Machine), view: watchConfig(), set: new(eventrule.Set), state: state, cursor: c, stored: c.Event}
+	if r.Polls != nil {
+		r.Polls.NoteEvents(state.Loaded)
+	}
+	state.Loaded = nil
 	if resumed {
 		x.sweepAt = time.Now().Add(spoolGrace)
 	}
@@ -153,7 +168,13 @@ func (x *run) configure(ctx context.Context) error {
 		return err
 	}
 	c := *current
-	c.Starts, c.PortName = maps.Clone(c.Starts), x.PortName
+	c.Starts = maps.Clone(c.Starts)
+	if x.Polls != nil {
+		c.Ports = x.Polls.FindPort
+		if x.config == nil && slices.ContainsFunc(c.Rules, isAboutLinks) {
+			x.Polls.AwaitPorts(ctx)
+		}
+	}
 	for _, r := range c.Rules {
 		if _, found := c.Starts[r.Name]; !found { // it was removed between the two reads
 			c.Starts[r.Name] = eventrule.Start{Event: x.feed.next, Changed: x.Env.Now()}
@@ -166,6 +187,8 @@ func (x *run) configure(ctx context.Context) error {
 	x.state.FollowNodes(x.set)
 	return nil
 }
+
+func isAboutLinks(r *eventrule.Compiled) bool { return r.Condition == eventrule.Link }
 
 func (x *run) sweep(ctx context.Context, next uint64) error {
 	if x.marked == 0 && !time.Now().Before(x.sweepAt) {
@@ -204,6 +227,9 @@ func (x *run) commit(ctx context.Context) error {
 		}
 		if err := x.Sink.Submit(ctx, part); err != nil {
 			return err
+		}
+		if x.Polls != nil {
+			x.Polls.NoteEvents(part.Signals)
 		}
 	}
 	x.stored, x.reconfigured, x.committedAt = x.cursor.Event, false, time.Now()

@@ -42,6 +42,9 @@ func (s Alerts) UploadMIBs(ctx context.Context, a subject.Actor, files []mib.Fil
 		if replica.Machine.Version(private.Key{}) < clusterversion.V7 {
 			m.DropFormats()
 		}
+		if replica.Machine.Version(private.Key{}) < clusterversion.V8 {
+			m.DropAccess()
+		}
 		if change.Set[i], err = json.Marshal(m); err != nil {
 			return nil, err
 		}

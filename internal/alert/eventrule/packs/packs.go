@@ -3,9 +3,11 @@ package packs
 
 import (
 	_ "embed"
+	"reflect"
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/yamljson"
 )
@@ -35,6 +37,23 @@ func All() []Pack {
 		}
 	}
 	return all
+}
+
+// Completed returns a stored rule with what its pack has gained since, and whether that is anything.
+// It leaves a rule alone whose events or key the site has changed.
+func Completed(stored, shipped *eventrule.Rule) (_ eventrule.Rule, changed bool) {
+	r := *stored
+	isUnchanged := reflect.DeepEqual(r.Event, shipped.Event) && reflect.DeepEqual(r.Clear, shipped.Clear) && r.Key == shipped.Key
+	if !isUnchanged || r.Priority == alert.Info {
+		return r, false
+	}
+	if r.Condition == "" {
+		r.Condition, r.Part = shipped.Condition, shipped.Part
+	}
+	if r.Recovery == "" && r.Message == shipped.Message {
+		r.Recovery = shipped.Recovery
+	}
+	return r, r.Condition != stored.Condition || r.Recovery != stored.Recovery
 }
 
 // Rules returns the rules of the named packs. For a node or scope, their names end in its ID,

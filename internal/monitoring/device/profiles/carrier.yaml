@@ -50,6 +50,15 @@ sensors:
     of: colour == 3
     ok: {0: not lit}
     critical: {1: red}
+- key: "Board {index}"
+  further: true
+  columns: {state: 1.3.6.1.4.1.637.61.1.23.3.1.7}
+  when: state != 5
+  state:
+    ok: {1: no error, 6: waiting for software, 21: downloading}
+    warning: {2: wrong type, 12: invalid parameter, 13: too hot, 15: in defence, 16: not licensed, 19: wrong slot, 255: unknown error}
+    critical: {7: boot failed, 8: download failed, 9: connection failed, 10: configuration failed, 11: reset protection, 14: shut down by heat, 17: power failed, 18: UPS failed}
+    absent: {3: missing, 4: not installed}
 ---
 name: fiberhome
 description: FiberHome

@@ -25,13 +25,25 @@ sensors:
   values: {celsius: "first(tenths / 10, whole)"}
 - key: Output
   under: 1.3.6.1.4.1.318.1.1.1.4
-  columns: {state: 1.1.0, load: 2.3.0}
+  columns:
+    {state: 1.1.0, load: 2.3.0, test: 1.3.6.1.4.1.318.1.1.1.7.2.3.0, calibration: 1.3.6.1.4.1.318.1.1.1.7.2.6.0,
+     charge: 1.3.6.1.4.1.318.1.1.1.2.2.1.0, ticks: 1.3.6.1.4.1.318.1.1.1.2.2.3.0}
   when: state != 1
   values: {load_percent: load}
   state:
+    of: first(only(15, state == 3 && (test == 4 || calibration == 3)), state)
     ok: {2: online, 4: boosting, 12: trimming, 13: eco mode, 14: hot standby, 15: battery test}
     warning: {5: sleeping, 6: software bypass, 8: rebooting, 9: switched bypass, 11: sleeping until power returns}
     critical: {3: on battery, 7: off, 10: bypass after a hardware failure, 16: emergency bypass}
+    on_battery: 3
+    detail: {charge_percent: charge, runtime_minutes: ticks / 6000}
+- key: Self-test
+  further: true
+  columns: {state: 1.3.6.1.4.1.318.1.1.1.7.2.3.0}
+  when: state != 3
+  state:
+    ok: {1: passed, 4: in progress}
+    warning: {2: the last self-test failed}
 - key: "{name}"
   under: 1.3.6.1.4.1.318.1.1.10.4.2.3.1
   columns: {name: 3, value: 5, humidity: 6, state: 8}
@@ -77,13 +89,25 @@ sensors:
     warning: {2: replace the battery}
 - key: Output
   under: 1.3.6.1.4.1.3808.1.1.1.4
-  columns: {state: 1.1.0, load: 2.3.0}
+  columns:
+    {state: 1.1.0, load: 2.3.0, test: 1.3.6.1.4.1.3808.1.1.1.7.2.3.0,
+     charge: 1.3.6.1.4.1.3808.1.1.1.2.2.1.0, ticks: 1.3.6.1.4.1.3808.1.1.1.2.2.4.0}
   when: state != 1
   values: {load_percent: load}
   state:
-    ok: {2: online, 4: boosting, 8: eco mode, 10: reducing}
+    of: first(only("test", state == 3 && test == 4), state)
+    ok: {2: online, 4: boosting, 8: eco mode, 10: reducing, test: battery test}
     warning: {5: sleeping, 7: rebooting, 9: on bypass}
     critical: {3: on battery, 6: off, 11: overloaded}
+    on_battery: 3
+    detail: {charge_percent: charge, runtime_minutes: ticks / 6000}
+- key: Self-test
+  further: true
+  columns: {state: 1.3.6.1.4.1.3808.1.1.1.7.2.3.0}
+  when: state != 3
+  state:
+    ok: {1: passed, 4: in progress}
+    warning: {2: the last self-test failed}
 - key: Environment
   columns: {value: 1.3.6.1.4.1.3808.1.1.4.2.1.0}
   values: {celsius: (value / 10 - 32) / 1.8}
@@ -115,6 +139,7 @@ sensors:
   state:
     ok: {2: no}
     critical: {1: yes}
+    on_battery: 1
 - key: Overload
   columns: {state: 1.3.6.1.4.1.705.1.7.10.0}
   state:
@@ -230,3 +255,14 @@ sensors:
 - key: "Sensor {index}"
   columns: {text: 1.3.6.1.4.1.3052.23.1.1.1.1.7}
   values: {celsius: "first(match(text, `^(-?[0-9.]+) C$`), (match(text, `^(-?[0-9.]+) F$`) - 32) / 1.8)"}
+---
+name: eltek-valere
+description: Eltek Valere DC power systems
+sensors:
+- key: "Module {index}"
+  further: true
+  columns: {state: 1.3.6.1.4.1.13858.2.1.6.1.5}
+  when: state != 5
+  state:
+    ok: {0: ok, 2: disabled, 3: ringer A is on, 4: ringer B is on}
+    critical: {1: alarm}

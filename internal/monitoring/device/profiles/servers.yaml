@@ -6,6 +6,7 @@ system:
   values: {model: model, serial: serial, firmware: firmware}
 sensors:
 - key: System
+  summary: true
   under: 1.3.6.1.4.1.674.10892.5.2
   columns: {state: 1.0}
   when: state > 2
@@ -55,6 +56,15 @@ sensors:
     ok: {3: ok}
     warning: {4: not critical}
     critical: {5: critical, 6: not recoverable}
+- key: "{name}"
+  further: true
+  under: 1.3.6.1.4.1.674.10892.5.4.600.30.1
+  columns: {state: 5, name: 8}
+  when: state > 2
+  state:
+    ok: {3: ok}
+    warning: {4: above the warning limit, 7: below the warning limit}
+    critical: {5: above the critical limit, 6: far above the critical limit, 8: below the critical limit, 9: far below the critical limit, 10: failed}
 ---
 name: dell-chassis
 description: Dell MX chassis and SC storage
@@ -98,6 +108,14 @@ sensors:
     ok: {1: up}
     warning: {3: degraded}
     critical: {2: down}
+- key: "Disk folder {index}"
+  further: true
+  summary: true
+  columns: {state: 1.3.6.1.4.1.674.11000.2000.500.1.2.25.1.3}
+  state:
+    ok: {1: up}
+    warning: {3: degraded}
+    critical: {2: down}
 ---
 name: hpe-ilo
 description: HPE iLO and ProLiant
@@ -112,6 +130,15 @@ memory:
   when: free > 0
   values: {used_percent: 100 - 100 * free / total}
 sensors:
+- key: System health
+  further: true
+  summary: true
+  columns: {state: 1.3.6.1.4.1.232.6.1.3.0}
+  when: state != 1
+  state:
+    ok: {2: ok}
+    warning: {3: degraded}
+    critical: {4: failed}
 - key: "Temperature {index}"
   under: 1.3.6.1.4.1.232.6.2.6.8.1
   columns: {value: 4, state: 6}
@@ -154,6 +181,15 @@ sensors:
     ok: {2: ok}
     warning: {3: degraded}
     critical: {4: failed}
+- key: "Logical drive {index}"
+  further: true
+  under: 1.3.6.1.4.1.232.3.2.3.1.1
+  columns: {state: 4, condition: 11}
+  when: "!(condition > 1) && state != 1"
+  state:
+    ok: {2: ok, 12: expanding, 14: queued for expansion, 16: erasing, 18: initialising, 19: waiting for initialisation}
+    warning: {4: not configured, 5: recovering, 6: ready for a rebuild, 7: rebuilding, 15: a path is degraded, 17: ready for a spare}
+    critical: {3: failed, 8: wrong drive, 9: badly connected, 10: overheating, 11: shut down, 13: not available}
 ---
 name: synology
 description: Synology DSM
@@ -183,11 +219,13 @@ sensors:
     critical: {2: failed}
 - key: "{name}"
   under: 1.3.6.1.4.1.6574.2.1.1
-  columns: {name: 2, state: 5, value: 6}
+  columns: {name: 2, state: 5, value: 6, health: 13}
   values: {celsius: "only(value, value > 0)"}
   state:
+    of: first(only(10 + health, state < 4 && health > 1 && health < 5), state)
     ok: {1: normal, 2: initialised, 3: not initialised}
-    critical: {4: its system partition failed, 5: crashed}
+    warning: {12: its health has a warning}
+    critical: {4: its system partition failed, 5: crashed, 13: its health is critical, 14: failing}
 - key: "{name}"
   under: 1.3.6.1.4.1.6574.3.1.1
   columns: {name: 2, state: 3}
@@ -281,3 +319,34 @@ sensors:
   columns: {name: 2, kind: 3, device: 4, value: 5}
   when: kind == 0
   values: {celsius: value}
+---
+name: oceanstor
+description: Huawei OceanStor
+sensors:
+- key: "Disk {name}"
+  further: true
+  under: 1.3.6.1.4.1.34774.4.1.23.5.1.1
+  columns: {state: 2, name: 4}
+  when: state > 0
+  state:
+    ok: {1: normal}
+    warning: {3: about to fail, 4: partly broken, 5: degraded, 9: inconsistent, 11: no input}
+    critical: {2: fault}
+- key: "Power {name}"
+  further: true
+  under: 1.3.6.1.4.1.34774.4.1.23.5.3.1
+  columns: {state: 3, name: 2}
+  when: state > 0
+  state:
+    ok: {1: normal}
+    warning: {3: about to fail, 4: partly broken, 5: degraded, 9: inconsistent, 11: no input}
+    critical: {2: fault}
+- key: "Fan {name}"
+  further: true
+  under: 1.3.6.1.4.1.34774.4.1.23.5.4.1
+  columns: {state: 3, name: 2}
+  when: state > 0
+  state:
+    ok: {1: normal}
+    warning: {3: about to fail, 4: partly broken, 5: degraded, 9: inconsistent, 11: no input}
+    critical: {2: fault}

@@ -68,6 +68,13 @@ sensors:
     ok: {3: enabled}
     warning: {4: testing}
     absent: {2: disabled}
+- key: "{name}"
+  further: true
+  columns: {state: 1.3.6.1.2.1.99.1.1.1.5, kind: 1.3.6.1.2.1.99.1.1.1.1, class: 1.3.6.1.2.1.47.1.1.1.1.5, name: 1.3.6.1.2.1.47.1.1.1.1.7}
+  when: (class == 6 || class == 7) && state != 2 && !(kind == 8 || kind == 9 || kind == 10)
+  state:
+    ok: {1: ok}
+    warning: {3: not operational}
 ---
 name: ups
 description: Uninterruptible power supplies (UPS-MIB)
@@ -87,12 +94,15 @@ sensors:
     critical: {3: low, 4: depleted}
 - key: Output source
   under: 1.3.6.1.2.1.33.1.4
-  columns: {state: 1.0}
+  columns: {state: 1.0, test: 1.3.6.1.2.1.33.1.7.3.0, minutes: 1.3.6.1.2.1.33.1.2.3.0, charge: 1.3.6.1.2.1.33.1.2.4.0}
   when: state != 1
   state:
-    ok: {3: normal, 6: boosting, 7: reducing}
+    of: first(only("test", state == 5 && test == 5), state)
+    ok: {3: normal, 6: boosting, 7: reducing, test: battery test}
     warning: {4: on bypass}
     critical: {2: no output, 5: on battery}
+    on_battery: 5
+    detail: {charge_percent: charge, runtime_minutes: minutes}
 - key: "Output {index}"
   under: 1.3.6.1.2.1.33.1.4.4.1
   columns: {volts: 2, load: 5}
@@ -103,11 +113,20 @@ sensors:
   values: {volts: volts, hertz: frequency / 10}
 - key: Alarms
   under: 1.3.6.1.2.1.33.1.6
-  columns: {alarms: 1.0}
+  columns: {alarms: 1.0, source: 1.3.6.1.2.1.33.1.4.1.0, test: 1.3.6.1.2.1.33.1.7.3.0}
+  when: alarms >= 0
   state:
-    of: alarms > 0
+    # Running on battery comes with the alarm of a bad input, and a test is an alarm too.
+    of: alarms > 2 * (source == 5) + (test == 5)
     ok: {0: none}
     warning: {1: the UPS reports an alarm}
+- key: Self-test
+  further: true
+  columns: {state: 1.3.6.1.2.1.33.1.7.3.0}
+  when: state != 6
+  state:
+    ok: {1: passed, 4: aborted, 5: in progress}
+    warning: {2: the last self-test gave a warning, 3: the last self-test failed}
 ---
 name: printer
 description: Printers and their supplies (Printer-MIB)
@@ -117,19 +136,21 @@ system:
   when: serial
   values: {model: model, serial: serial}
 sensors:
-# A negative level means that the printer cannot measure it.
+# The level of a receptacle is the space that is left. -3 means that some is, and another negative level that it is unknown.
 - key: "{name}"
   under: 1.3.6.1.2.1.43.11.1.1
-  columns: {name: 6, capacity: 8, level: 9}
-  when: capacity > 0 && level >= 0
-  values: {level_percent: 100 * level / capacity}
+  columns: {class: 4, name: 6, capacity: 8, level: 9}
+  when: level >= 0 && capacity > 0 || level == -3
+  values: {level_percent: "only(100 * level / capacity, level >= 0 && capacity > 0)"}
   state:
-    of: level == 0
-    ok: {0: available}
-    warning: {1: empty}
+    of: 'first(only("full", level == 0 && class == 4), only("empty", level == 0), only("some", level < 0 || level > capacity / 20), only("nearly full", class == 4), "low")'
+    ok: {some: available}
+    warning: {empty: empty, low: low, full: full, nearly full: nearly full}
 - key: "Printer {index}"
-  columns: {state: 1.3.6.1.2.1.25.3.2.1.5, printer: 1.3.6.1.2.1.25.3.5.1.1}
+  columns: {state: 1.3.6.1.2.1.25.3.2.1.5, printer: 1.3.6.1.2.1.25.3.5.1.1, errors: 1.3.6.1.2.1.25.3.5.1.2}
   when: printer && state != 1
   state:
+    of: 'first(only("paper", state == 5 && (bit(errors, 1) || bit(errors, 13))), only("jam", state == 5 && bit(errors, 5)), only("door", state == 5 && bit(errors, 4)), only("toner", state == 5 && bit(errors, 3)), only("output", state == 5 && bit(errors, 12)), state)'
     ok: {2: running, 3: "running, with a notice", 4: testing}
+    warning: {paper: no paper, jam: paper jam, door: a door is open, toner: no toner, output: the output tray is full}
     critical: {5: down}

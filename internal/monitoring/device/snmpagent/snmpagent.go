@@ -5,6 +5,7 @@ package snmpagent
 type Variable struct {
 	OID   string `json:"oid"`
 	Value string `json:"value"`
+	Label string `json:"label,omitempty" doc:"The name that a MIB gives the value."`
 }
 
 // Agent answers for a device. OIDs are numeric, without a leading dot.

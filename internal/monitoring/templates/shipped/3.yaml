@@ -390,3 +390,81 @@ monitors:
   thresholds:
     latency_ms: {warning: 3000}
     certificate_days: {below: true, warning: 14}
+---
+name: snmp-switch
+description: Ping, and the state, traffic and errors of ports.
+down: switch-ping
+discover: [network, interfaces, ping]
+parameters:
+- {name: ports, description: A pattern for the ports to monitor., sets: [switch-ports.include]}
+- {name: skip_ports, description: A pattern for the ports to leave out., sets: [switch-ports.exclude]}
+- {name: important_ports, description: "A pattern for the names or descriptions of further ports whose lost link raises an alert.", sets: [switch-ports.snmp.important]}
+monitors:
+- name: switch-ping
+  ping: {count: 5}
+  every: 30s
+  timeout: 3s
+  confirm: 2
+  thresholds:
+    loss_percent: {warning: 20}
+- name: switch-ports
+  snmp: {table: interfaces, links: important}
+  timeout: 30s
+  confirm: 2
+  failure: warning
+  thresholds:
+    used_percent: {warning: 90, recover: 80}
+    errors_per_second: {warning: 2}
+---
+name: snmp-ports
+description: The state, traffic and errors of ports, without ping.
+discover: [interfaces, no-agent]
+parameters:
+- {name: ports, description: A pattern for the ports to monitor., sets: [device-ports.include]}
+- {name: skip_ports, description: A pattern for the ports to leave out., sets: [device-ports.exclude]}
+- {name: important_ports, description: "A pattern for the names or descriptions of further ports whose lost link raises an alert.", sets: [device-ports.snmp.important]}
+monitors:
+- name: device-ports
+  snmp: {table: interfaces, links: important}
+  exclude: ^(lo$|veth|docker|br-|virbr|vnet|tap|cali)
+  timeout: 30s
+  confirm: 2
+  failure: warning
+  allow_empty: true
+  thresholds:
+    used_percent: {warning: 90, recover: 80}
+    errors_per_second: {warning: 2}
+---
+name: snmp-health
+description: Reboots, CPU, memory and sensors, by device profiles.
+down: device-system
+discover: [snmp]
+parameters:
+- {name: cpu_warning, description: Percent., sets: [device-cpu.thresholds.used_percent.warning]}
+- {name: memory_warning, description: Percent., sets: [device-memory.thresholds.used_percent.warning]}
+monitors:
+- name: device-system
+  snmp: {table: system}
+  timeout: 30s
+  confirm: 2
+- name: device-cpu
+  snmp: {table: cpu}
+  timeout: 30s
+  confirm: 5
+  failure: warning
+  allow_empty: true
+  thresholds:
+    used_percent: {warning: 90, recover: 80}
+- name: device-memory
+  snmp: {table: memory}
+  timeout: 30s
+  confirm: 5
+  failure: warning
+  allow_empty: true
+  thresholds:
+    used_percent: {warning: 95, recover: 90}
+- name: device-sensors
+  snmp: {table: sensors, all_states: true}
+  timeout: 45s
+  confirm: 2
+  allow_empty: true

@@ -1,0 +1,238 @@
+package alert
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/alertfact"
+)
+
+// PartCondition is a fault of one part of a device, which both events and polls can report. The alerts of one
+// node with the same condition are peers. Each channel gets the first of the worst, and they end together.
+type PartCondition string
+
+// OnBattery is the condition of a UPS that has lost its input power.
+const OnBattery PartCondition = "on-battery"
+
+const (
+	linkPrefix   = "link "
+	sensorPrefix = "sensor "
+)
+
+// CacheTime is how long after a change an SNMP agent may still answer with the earlier state.
+const CacheTime = 30 * time.Second
+
+// LinkDown returns the condition of a port that has lost its link.
+func LinkDown(port string) PartCondition { return PartCondition(linkPrefix + port) }
+
+// SensorFault returns the condition of a failed part, by the numeric OID of its state.
+func SensorFault(oid string) PartCondition { return PartCondition(sensorPrefix + oid) }
+
+// Port returns the port of a [LinkDown].
+func (c PartCondition) Port() (name string, isLink bool) {
+	return strings.CutPrefix(string(c), linkPrefix)
+}
+
+// Over says that the condition has ended.
+func (c PartCondition) Over() *futago.Fact {
+	if port, isLink := c.Port(); isLink {
+		return alertfact.LinkUp.New(port)
+	}
+	if c == OnBattery {
+		return alertfact.OffBattery.New()
+	}
+	return alertfact.PartHealthy.New()
+}
+
+type conditionKey struct {
+	node      string
+	condition PartCondition
+}
+
+// conditions has the live alerts of each condition, oldest first.
+type conditions map[conditionKey][]*Alert
+
+func (x conditions) of(node string, c PartCondition) []*Alert { return x[conditionKey{node, c}] }
+
+func (x conditions) add(a *Alert) {
+	if a.Condition == "" {
+		return
+	}
+	key := conditionKey{a.Node, a.Condition}
+	at, _ := slices.BinarySearchFunc(x[key], a, byID)
+	x[key] = slices.Insert(x[key], at, a)
+}
+
+func (x conditions) remove(a *Alert) {
+	key := conditionKey{a.Node, a.Condition}
+	rest := slices.DeleteFunc(x[key], func(other *Alert) bool { return other == a })
+	if len(rest) == 0 {
+		delete(x, key)
+		return
+	}
+	x[key] = rest
+}
+
+// setCondition gives an alert the condition of a signal. A signal without data cannot tell that the fault is
+// another now, and neither can an event that does not name its part.
+func (s *State) setCondition(a *Alert, sig Signal) {
+	isUninformed := sig.NoData || a.Source == FromRule
+	if sig.Condition == a.Condition || sig.Condition == "" && isUninformed {
+		return
+	}
+	s.tellPeers(a)
+	s.conditions.remove(a)
+	a.Condition, a.ReportedBy = sig.Condition, 0
+	s.conditions.add(a)
+	s.tellPeers(a)
+	for _, peer := range s.openPeers(a) {
+		if a.Ack == nil && peer.Ack != nil && peer.Priority.Rank() >= a.Priority.Rank() {
+			a.Ack = new(*peer.Ack)
+		}
+	}
+}
+
+// tellPeers has the next Plan evaluate the peers of an alert whose state has changed.
+func (s *State) tellPeers(a *Alert) {
+	peers := s.conditions.of(a.Node, a.Condition)
+	if len(peers) < 2 {
+		return
+	}
+	s.policy.dependencies.outdated = true
+	for _, peer := range peers {
+		s.active[peer.ID] = true
+	}
+}
+
+func (s *State) openPeers(a *Alert) []*Alert {
+	peers := slices.Clone(s.conditions.of(a.Node, a.Condition))
+	return slices.DeleteFunc(peers, func(peer *Alert) bool { return peer == a || !peer.Open() })
+}
+
+// withPeers returns an alert, and the open peers that an operator's action on it covers.
+func (s *State) withPeers(a *Alert) []*Alert {
+	covered := slices.DeleteFunc(s.openPeers(a), func(peer *Alert) bool { return peer.Priority.Rank() > a.Priority.Rank() })
+	return append([]*Alert{a}, covered...)
+}
+
+// reports says whether a peer stands for an alert: it is worse, or as bad and older. One that has ended
+// stands only for another that has ended, and that began in its time.
+func reports(peer, a *Alert) bool {
+	own, other := a.LastProblem().Priority.Rank(), peer.LastProblem().Priority.Rank()
+	precedes := other > own || other == own && peer.ID < a.ID
+	if peer.Open() {
+		return precedes && !peer.Quiet() && (a.Open() || !a.ChangedAt.Before(peer.Since))
+	}
+	return precedes && !a.Open() && !peer.ChangedAt.Before(a.Since)
+}
+
+// peerCauses returns a cause for each peer that stands for an alert now.
+func (p *policy) peerCauses(a *Alert) (causes []*cause) {
+	for _, peer := range p.dependencies.conditions.of(a.Node, a.Condition) {
+		if reports(peer, a) {
+			causes = append(causes, &cause{hold: holdCauseOpen, reason: peer.Name + " reports this fault", parts: [][]*Alert{{peer}}, sameFault: true})
+		}
+	}
+	return causes
+}
+
+// noteReporter stores which peer stands for an open alert.
+func (s *State) noteReporter(a *Alert) {
+	if !a.Open() {
+		return
+	}
+	first := a
+	for _, peer := range s.conditions.of(a.Node, a.Condition) {
+		if reports(peer, first) {
+			first = peer
+		}
+	}
+	var id uint64
+	if first != a {
+		id = first.ID
+	}
+	if id != a.ReportedBy {
+		a.ReportedBy = id
+		s.touch(a)
+	}
+}
+
+// silenceOf returns the silence of an alert, or else that of a peer which is at least as bad.
+func (s *State) silenceOf(p *policy, a *Alert) string {
+	silence := p.silence(a)
+	for _, peer := range s.conditions.of(a.Node, a.Condition) {
+		covers := peer.Open() && !peer.Quiet() && peer.Priority.Rank() >= a.LastProblem().Priority.Rank()
+		if silence == "" && covers {
+			silence = p.silence(peer)
+		}
+	}
+	return silence
+}
+
+// polledAsFailed reports whether a monitor's latest verdict on a condition is that it lasts.
+func (s *State) polledAsFailed(node string, c PartCondition) bool {
+	return slices.ContainsFunc(s.conditions.of(node, c), func(a *Alert) bool {
+		return a.Source == FromMonitor && a.Open() && !a.Quiet() && !a.NoData
+	})
+}
+
+// isOfOtherPort reports whether an event has the index of an alert's port, which the device has given to another.
+func (a *Alert) isOfOtherPort(sig Signal) bool {
+	isIndex := a.Key != "" && strings.Trim(a.Key, "0123456789") == ""
+	return isIndex && a.Condition != "" && sig.Condition != "" && a.Condition != sig.Condition
+}
+
+// weighEvent applies the signal of a rule to the peers of its alert, which may be nil. It reports whether the
+// signal counts for that alert too. A recovery does not while a poll contradicts it: the alert then ends with the poll's.
+func (s *State) weighEvent(a *Alert, now time.Time, sig Signal) (counts bool) {
+	condition := sig.Condition
+	if condition == "" && a != nil {
+		condition = a.Condition
+	}
+	counts = a == nil || !a.isOfOtherPort(sig)
+	if sig.Priority != OK || condition == "" {
+		return counts
+	}
+	if s.polledAsFailed(sig.Node, condition) {
+		if a != nil && counts {
+			s.log(a, now, "an event reports the recovery; waiting for a poll to confirm it")
+		}
+		return false
+	}
+	s.endEvents(now, Signal{Subject: sig.Subject, Condition: condition, Priority: OK, Onset: sig.Onset}.Saying(condition.Over()))
+	return counts
+}
+
+// endWithPoll ends the peers of a monitor's alert that a signal has just ended.
+func (s *State) endWithPoll(a *Alert, now time.Time, sig Signal) {
+	if a.Source != FromMonitor || a.Condition == "" {
+		return
+	}
+	sig.Condition, sig.Onset = a.Condition, time.Time{}
+	if sig.Priority == OK {
+		sig = sig.Saying(a.Condition.Over())
+	}
+	s.endEvents(now, sig)
+}
+
+// endEvents ends the rules' other alerts about a signal's condition, unless a poll still shows it.
+// With an onset, it leaves those that have had an event since.
+func (s *State) endEvents(now time.Time, sig Signal) {
+	if s.polledAsFailed(sig.Node, sig.Condition) {
+		return
+	}
+	for _, a := range s.conditions.of(sig.Node, sig.Condition) {
+		isNewer := !sig.Onset.IsZero() && a.EventAt.After(sig.Onset)
+		switch {
+		case a.Source != FromRule || !a.Open() || isNewer || a.Subject == sig.Subject:
+		case sig.Priority == Removed:
+			s.closeUnsignalled(a, now, string(Removed), Said(sig.Source, sig.Message, sig.Fact))
+		case a.Flapping:
+			s.calm(a, now, sig)
+		default:
+			s.closeUnsignalled(a, now, Resolved, sig.Fact)
+		}
+	}
+}

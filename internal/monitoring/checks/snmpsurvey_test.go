@@ -1,0 +1,103 @@
+package checks
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/monitoringtest"
+	"github.com/futago/futago/internal/text/compiled"
+	"github.com/futago/futago/probes/snmp"
+)
+
+const ticksPerDay = 24 * 60 * 60 * 100
+
+// accessSwitch has been up for 30 days. Its first port came up at the start, its second 8 days ago, and the others yesterday.
+func accessSwitch(services int, hasLastChange bool) *fakeDevice {
+	d := new(fakeDevice)
+	d.set(strings.TrimSuffix(sysUpTime, ".0"), 0, 30*ticksPerDay)
+	d.set(strings.TrimSuffix(sysServices, ".0"), 0, services)
+	for i := 1; i <= 8; i++ {
+		d.set(ifOperStatus, i, 1)
+		d.set(ifType, i, 6)
+		d.set(ifName, i, fmt.Sprint("p", i))
+		if hasLastChange {
+			d.set(ifLastChange, i, max(map[int]int{1: 6000, 2: 22 * ticksPerDay}[i], min(max(i-2, 0), 1)*29*ticksPerDay))
+		}
+	}
+	d.set(ifAlias, 5, "UPLINK to core")
+	d.set(lldpLocPortID, 103, "p3")
+	d.set(lldpRemSysCapEnabled+".0.103", 1, "\x28\x00") // a bridge and router
+	d.set(lldpRemSysCapEnabled+".0.4", 1, "\x24\x00")   // a telephone with its own bridge
+	d.set(lldpRemSysCapEnabled+".0.6", 1, "\x01\x00")   // a computer
+	return d
+}
+
+func TestImportantPorts(t *testing.T) {
+	t.Parallel()
+	const all = "p1 p2 p3 p4 p5 p6 p7 p8"
+	for name, c := range map[string]struct {
+		device       *fakeDevice
+		fields, want string
+	}{
+		"a switch":             {accessSwitch(6, true), "snmp: {table: interfaces, links: important}", "p1 p2 p3"},
+		"by description":       {accessSwitch(2, true), "snmp: {table: interfaces, links: important, important: UPLINK|p8}", "p1 p2 p3 p5 p8"},
+		"selected":             {accessSwitch(2, true), "include: p7, snmp: {table: interfaces, links: important}", "p7"},
+		"a router":             {accessSwitch(78, true), "snmp: {table: interfaces, links: important}", all},
+		"without ifLastChange": {accessSwitch(6, false), "snmp: {table: interfaces, links: important}", all},
+		"an earlier template":  {accessSwitch(6, true), "snmp: {table: interfaces}", all},
+	} {
+		m := monitoringtest.Parse(t, c.fields)
+		r := New(&m.Check, c.device.serve(t), monitoringtest.Keys{}).Run(t.Context(), time.Minute)
+		var alerting []string
+		for _, v := range monitoring.NewPolicy(m).Judge(r) {
+			if v.Link == monitoring.LinkAlert {
+				alerting = append(alerting, v.Key)
+			}
+		}
+		if got := strings.Join(alerting, " "); got != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestPhysicalPorts(t *testing.T) {
+	for name, want := range map[string][2]bool{ // on another agent, and on Net-SNMP
+		"Gi1/0/1": {true, false}, "port1.0.1": {true, false}, "1.1": {true, false}, "eth0": {true, true}, "enp3s0f1": {true, true},
+		"eth0.100": {}, "Gi0/0.10": {}, "veth3a1f": {}, "docker0": {}, "br-5f2": {}, "tap100i0": {},
+	} {
+		row := snmpRow{snmp.Reading{ifType: {"1": {Text: "6"}}, ifName: {"1": {Text: name}}}, "1"}
+		if got := [2]bool{isPhysical(row, false), isPhysical(row, true)}; got != want {
+			t.Errorf("%s: got %v, want %v", name, got, want)
+		}
+	}
+}
+
+func TestOddCounters(t *testing.T) {
+	s := snmpCheck{SNMP: monitoringtest.Parse(t, "snmp: {table: interfaces}").SNMP}
+	start := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
+	poll := func(seconds int, errs, octets uint32) string {
+		counter := func(n uint32) map[string]snmp.Variable {
+			return map[string]snmp.Variable{"1": {Text: fmt.Sprint(n), CounterBits: 32}}
+		}
+		reading := snmp.Reading{ifOperStatus: {"1": {Text: "1"}}, ifInErrors: counter(errs), ifOutErrors: counter(0), ifInOctets: counter(octets)}
+		return fmt.Sprint(s.evaluate(compiled.Brief(), start.Add(time.Duration(seconds)*time.Second), reading).Bounded()[0].Values)
+	}
+	poll(0, 3e9, 0)
+	if got := poll(60, 0, 6000); got != "[up=1 in_bps=800]" {
+		t.Errorf("after the errors were cleared: %s", got)
+	}
+	if got := poll(62, 0, 7750); got != "[up=1 in_bps=1000]" {
+		t.Errorf("a poll out of turn, just after the device has updated its counters: %s", got)
+	}
+}
+
+func TestRejectedSNMPUser(t *testing.T) {
+	r := snmpFailure(&futago.SNMPAccess{User: &futago.SNMPUser{Name: "mon"}}, fmt.Errorf("failed: %s", "incoming packet is not authentic, discarding"))
+	if !r.FailedWhole() || !strings.Contains(r[0].Message, "SNMPv3 user mon:") || !strings.Contains(r[0].Message, "auth_pass") {
+		t.Errorf("got %+v", r)
+	}
+}
