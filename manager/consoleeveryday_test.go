@@ -181,6 +181,7 @@ func (o operator) silenceAndEnd() {
 		}
 		o.shoot("silenced-node")
 		o.Click("#health [data-end]", "")
+		o.See("#toasts", "silence-")
 		o.admin.await("silences", "[]")
 	})
 	o.admin.do(200, "PUT", "silences/week", `{"name":"week","on":["ALL"],"comment":"move","until":"2098-01-02T00:00:00Z"}`)
@@ -196,6 +197,7 @@ func (o operator) silenceAndEnd() {
 		o.Click("#node-row-db2 [data-end]", "")
 		o.See("#confirm li", "ALL")
 		o.agree()
+		o.See("#toasts", "week")
 		o.admin.await("silences", "[]")
 	})
 }
@@ -232,6 +234,7 @@ func (o operator) dealWithJobs() {
 		o.shoot("job-alert")
 		o.Click("#owed details:has([value=waive]) summary", "")
 		o.Click("#owed [value=waive]", "")
+		o.Until(`!document.querySelector("#owed [value=waive]")`)
 		o.admin.await("work", "[]")
 	})
 	stop()
@@ -386,6 +389,7 @@ func (o operator) useSelections() {
 		o.See("#import pre", "WIFI: ")
 		o.admin.do(404, "GET", "scopes/WIFI", "")
 		o.Click("#import [name=save]", "")
+		o.Until(`!document.querySelector("#import[open]")`)
 		o.admin.await("scopes", "WIFI")
 	})
 }
