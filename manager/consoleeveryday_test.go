@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"strings"
 	"testing"
 	"time"
 
@@ -37,7 +38,8 @@ func (o operator) goTo(paths ...string) {
 	for _, path := range paths {
 		o.Until(`(document.querySelector(".top .menu").checkVisibility() && document.getElementById("sidebar").showPopover(), true)`)
 		o.Click(fmt.Sprintf(".nav a[href=%q]", path), "")
-		o.Until(fmt.Sprintf("location.pathname + location.search === %q", path))
+		page, query, _ := strings.Cut(path, "?") // a page may add to its query
+		o.Until(fmt.Sprintf("location.pathname === %q && location.search.includes(%q)", page, query))
 	}
 }
 
