@@ -23,7 +23,7 @@ func (p *planner) recordChecked(g *futago.Group, s futago.GroupState) {
 		switch state := verdict.State(r.Verdict); {
 		case state == verdict.Absent:
 			checked = slices.DeleteFunc(checked, func(name string) bool { return name == r.Name })
-		case state.Started() && !slices.Contains(checked, r.Name):
+		case (state.Started() || state == verdict.Expected) && !slices.Contains(checked, r.Name):
 			checked = append(checked, r.Name)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/failover/lb"
 )
 
@@ -17,8 +18,13 @@ import (
 func (s *session) order(i int, runs []int) {
 	j := &s.jobs[i]
 	shared := map[bool]*Order{} // for Windows, and for all else
+	hasLeft := s.departures(i)
 	for _, n := range runs {
 		r := &j.runs[n]
+		if hasLeft(r) {
+			s.finish(i, n, futago.RunNotStarted, futago.JobNormal, work.NormalValue(j.def), "left out, because it is no longer a managed node of the job")
+			continue
+		}
 		if r.Child != "" {
 			s.rejoin(i)
 			continue

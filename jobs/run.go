@@ -277,6 +277,10 @@ func (s *session) runsResult(i int) end {
 	j := &s.jobs[i]
 	out := end{reason: futago.JobFailed, status: futago.JobAbnormal, detail: j.Detail}
 	failed, value := 0, -1
+	if allLeftOut(j) {
+		out.detail, out.value = "none of its nodes is managed any more", &value
+		return out
+	}
 	first := true
 	for n := range j.runs {
 		r := &j.runs[n]

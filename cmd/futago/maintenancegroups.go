@@ -137,7 +137,8 @@ func (v *evacuation) failure() error {
 	case v.badVerdict != nil:
 		return futago.Errorf(futago.CodeConflict, "maintenance has begun, but %s", fact.Text(v.badVerdict)).WithAction(action, flag, v.host)
 	case len(v.stuck) > 0:
-		return futago.Errorf(futago.CodeConflict, "maintenance has begun, but the other host does not run %s", strings.Join(v.stuck, ", ")).WithAction(action, flag, v.host)
+		return futago.Errorf(futago.CodeConflict, "maintenance has begun, but the other host does not run %s", strings.Join(v.stuck, ", ")).
+			WithAction(action+"; after a failed start there, first repair that and run futago groups clear %s", flag, v.host, v.stuck[0])
 	}
 	return nil
 }

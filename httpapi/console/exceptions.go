@@ -28,6 +28,8 @@ const (
 	turnOff       exceptionAction = "off"
 	ignoreItem    exceptionAction = "ignore"
 	undoException exceptionAction = "undo"
+	alertOnLink   exceptionAction = "link-alert"
+	quietLink     exceptionAction = "link-quiet"
 )
 
 // itemActions are the buttons Threshold and Ignore of an item or its alert.
@@ -37,6 +39,8 @@ type itemActions struct {
 	Metrics []string
 	// Ignore is empty if there is nothing to ignore.
 	Ignore exceptionAction
+	// Link reverses whether a port's lost link raises an alert. It is empty for other items.
+	Link exceptionAction
 }
 
 // Any reports whether there is something to offer.
@@ -58,6 +62,7 @@ func (r monitorRow) Actions(item monitoring.Verdict) itemActions {
 	if item.Key != "" {
 		actions.Ignore = ignoreItem
 	}
+	actions.Link = map[monitoring.LinkAlerts]exceptionAction{monitoring.LinkAlert: quietLink, monitoring.LinkQuiet: alertOnLink}[item.Link]
 	for _, v := range item.Values {
 		if !slices.Contains(actions.Metrics, v.Metric) {
 			actions.Metrics = append(actions.Metrics, v.Metric)
@@ -159,6 +164,10 @@ func (c *console) planException(w http.ResponseWriter, r *http.Request, _ Caller
 	switch {
 	case action == ignoreItem && key != "":
 		e.Ignore(key)
+	case action == alertOnLink && key != "":
+		e.SetLink(key, monitoring.LinkAlert)
+	case action == quietLink && key != "":
+		e.SetLink(key, monitoring.LinkQuiet)
 	case action == undoException:
 		e.Undo(key, metric)
 	case action == turnOff:

@@ -158,7 +158,7 @@ func (c *console) readAlerts(ctx context.Context, q alert.Query) (list alertList
 	if q != (alert.Query{}) && !q.Resolved && !q.OwnStatus {
 		q.Cursor = cmp.Or(q.Cursor, beforeFirstAlert)
 	}
-	q.Limit = alert.MaxLive
+	q.Limit, q.Joined = alert.MaxLive, true
 	if q.Resolved {
 		q.Limit = maxResolved
 	}

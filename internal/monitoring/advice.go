@@ -63,7 +63,7 @@ func (m *Monitor) Advice(p Problem) *futago.Fact {
 // selfAdvising are the failures that have their own advice.
 var selfAdvising = append([]*fact.Kind{
 	alertfact.OtherDevice, alertfact.UnverifiedDevice, alertfact.UnitMissing, alertfact.PoolDamaged, alertfact.BondLinkUnused,
-	alertfact.PortsVanished, alertfact.PortVanished, alertfact.SNMPUserRejected,
+	alertfact.FileSystemErrors, alertfact.RedisLacksReplicas, alertfact.PortsVanished, alertfact.PortVanished, alertfact.SNMPUserRejected,
 }, alertfact.UnitFaults...)
 
 // sharedAdvice is for the metrics that mean the same in each type of check.

@@ -52,6 +52,7 @@ func declareTable(t *Type, c *Check) {
 		t.optional = everyMetric
 		t.missing = noDataUntilAccepted(alertfact.SensorVanished) // many devices omit a part that is dead or pulled
 		t.rewrite = (*State).withUnreadParts
+		t.runsOut = []string{"charge_percent", "level_percent", "runtime_minutes"}
 		t.ListsSensors = true
 		t.failureAdvice, t.thresholdAdvice = "sensor", "sensor"
 	case "storage":

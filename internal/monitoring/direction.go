@@ -7,15 +7,12 @@ import (
 	"strings"
 )
 
-// lowIsBad are the built-in metrics of something that runs out.
-var lowIsBad = []string{
-	"certificate_days", "free_bytes", "available_bytes", "charge_percent", "level_percent", "runtime_minutes",
-	"connected", "running", "active", "up",
-}
+// sharedRunsOut is [Type.runsOut] for the metrics that mean the same in each type of check.
+var sharedRunsOut = []string{"certificate_days", "free_bytes", "available_bytes", "connected", "running", "active", "up"}
 
 // LowIsBad reports whether low values of a metric are the problem, unless its threshold says otherwise.
 func (t *Type) LowIsBad(metric string) bool {
-	return t.defines(metric) && slices.Contains(lowIsBad, metric)
+	return t.defines(metric) && (slices.Contains(t.runsOut, metric) || slices.Contains(sharedRunsOut, metric))
 }
 
 // statesDirection reports whether a threshold has below, or limits in an order that only fits upper ones.

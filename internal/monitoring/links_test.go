@@ -5,9 +5,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
+	"github.com/futago/futago/repository"
 )
 
 // portHistory follows one monitor of a device's ports, and the alerts that it would have open.
@@ -112,4 +114,22 @@ func TestLabelsOfValues(t *testing.T) {
 			t.Errorf("%s: got %+v", expect, r)
 		}
 	}
+}
+
+func TestChoiceOfOnePort(t *testing.T) {
+	nodes := repository.New([]futago.Node{{ID: "n1"}}, nil)
+	h := newPortHistory(t, "snmp: {table: interfaces, links: important}")
+	choose := func(choice monitoring.LinkAlerts) {
+		m := h.policy.Monitor
+		monitoring.Exceptions{Monitor: m, Nodes: nodes, Node: "n1"}.SetLink("pc", choice)
+		if err := m.Validate(); err != nil || len(m.Overrides) != 1 {
+			t.Fatalf("got %+v, %v", m.Overrides, err)
+		}
+		h.policy, _ = monitoring.NewPolicy(m).ForNode(nodes, "n1")
+	}
+	h.poll("pc@1 other@2", "")
+	choose(monitoring.LinkAlert)
+	h.poll("pc@1! other@2!", "pc critical")
+	choose(monitoring.LinkQuiet)
+	h.poll("pc@1! other@2!", "pc removed")
 }

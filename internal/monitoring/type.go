@@ -87,6 +87,8 @@ type Type struct {
 	oneProblem bool
 	// optional reports whether a healthy item may lack a metric that has a threshold.
 	optional func(metric string, all Thresholds) bool
+	// runsOut lists the Metrics whose low values are the problem.
+	runsOut []string
 	// reported lists the Metrics that the target gives, and that stay exact.
 	reported []string
 	// missing says what it means that a known item is absent. By default, the item was removed.

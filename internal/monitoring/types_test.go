@@ -98,7 +98,8 @@ func answersOf(m *Monitor) string {
 	}
 	line("runs", "every", m.Interval(), "on-agent", p.Kind.OnAgent, "on-leader", p.Kind.OnLeader, "relayable", m.Relayable(), "winrm", m.UsesWinRM(),
 		"on-windows-agent", m.OnWindowsAgent(), "asks-target", p.asksTarget(), "bytes", m.estimate().Spreads[0].Bytes)
-	line("judged", "failure", m.FailurePriority(), "watches-host", m.WatchesHost(), "remembers-items", p.Kind.RemembersItems(), "one-problem", p.Kind.oneProblem,
+	line("judged", "low-is-bad", strings.Join(slices.DeleteFunc(slices.Clone(p.Kind.Metrics), func(metric string) bool { return !p.Kind.LowIsBad(metric) }), ","),
+		"failure", m.FailurePriority(), "watches-host", m.WatchesHost(), "remembers-items", p.Kind.RemembersItems(), "one-problem", p.Kind.oneProblem,
 		"disks", p.Kind.DiskSource(), "identity", m.IdentitySource(), "quotes", p.itemFact(Item{Message: "x"}) != nil, "record-alert", m.RecordAlert() != nil)
 	line("signs in", "credential", m.UsesCredential(), "account", m.Account(), "session", m.Session() != "", "endpoint", m.Endpoint(), "socket", m.Socket(),
 		"basic-auth", ask(p.Kind.basicAuth, &m.Check) != nil, "fixed-target", m.fixedTarget())

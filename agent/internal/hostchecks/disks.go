@@ -70,6 +70,9 @@ func localUsage(ctx context.Context, c *monitoring.Disk, rules mountRules) (r mo
 		seen[m.Device], seen[m.Mountpoint] = true, true
 		item := usage(ctx, m.Mountpoint, m.Mountpoint, rules)
 		item.Undeclared = len(rules.table) > 0 && !rules.declared(m.Mountpoint)
+		if item.Undeclared && rules.table.holding(m.Mountpoint).isReadOnlyOnPurpose(hostFiles) {
+			item.Transient = true
+		}
 		r = append(r, item)
 	}
 	return r, nil
@@ -128,5 +131,9 @@ func usage(ctx context.Context, path, target string, rules mountRules) monitorin
 		return monitoring.Item{Key: path, Outcome: monitoring.NoData, Message: path + " is on a file system without a size"}
 	}
 	item.SizeBytes = u.Total
+	if m.hasErrors(hostFiles) {
+		item = item.Saying(alertfact.FileSystemErrors.New(path))
+		item.Outcome = monitoring.Degraded
+	}
 	return item.With("used_percent", u.UsedPercent).With("free_bytes", float64(u.Free)).With("inodes_percent", percent(u.InodesUsed, u.InodesTotal))
 }

@@ -48,6 +48,32 @@ func TestFailedFileSystems(t *testing.T) {
 	}
 }
 
+func TestExt4ThatContinues(t *testing.T) {
+	tier.Lab(t)
+	if os.Geteuid() != 0 {
+		t.Skip("only root may use loop devices")
+	}
+	dir := t.TempDir()
+	run := func(script string) {
+		t.Helper()
+		cmd := exec.CommandContext(context.WithoutCancel(t.Context()), "sh", "-ec", script)
+		cmd.Dir = dir
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v\n%s", script, err, out)
+		}
+	}
+	point := dir + "/mount"
+	run("mkdir mount; truncate -s 50M image; mkfs.ext4 -q image; mount -o loop,errors=continue image mount; mount -o remount,ro mount")
+	defer run("umount -l mount")
+	if !readMounts(hostFiles).holding(point).isReadOnlyOnPurpose(hostFiles) {
+		t.Error("a remount is taken for a fault")
+	}
+	run("mount -o remount,rw mount; echo test >/sys/fs/ext4/$(basename $(findmnt -no source mount))/trigger_fs_error; sync -f mount")
+	expectAll(t, map[string]string{"disk: {path: " + point + "}": "^" + point + " warning .*has had errors"})
+	run("truncate -s 0 image; losetup -c $(findmnt -no source mount); blockdev --flushbufs $(findmnt -no source mount)")
+	expectAll(t, map[string]string{"disk: {path: " + point + "}": "^" + point + " (warning|critical) "})
+}
+
 func TestDeclaredMounts(t *testing.T) {
 	rules := readMountRules(files("etc/fstab", "/dev/sda2 /data ext4", `etc/systemd/system/srv-my\x2ddata.mount`, "", "run/systemd/generator/auto.mount", ""))
 	for point, want := range map[string]bool{"/": true, "/data": true, "/srv/my-data": true, "/auto": false, "/backup": false} {

@@ -125,7 +125,13 @@
     return remaining;
   }
   const wayBack = () => t("You can undo it under Exceptions on the node's page.");
+  const chooseLink = (action) => async (item) => {
+    await change(item, action);
+    ui.toast(t("Saved the exception. It applies from the next check."));
+  };
   const actions = {
+    "link-alert": chooseLink("link-alert"),
+    "link-quiet": chooseLink("link-quiet"),
     threshold: async (item) => open(await ask("thresholds", queryOf(item))),
     async ignore(item) {
       if (

@@ -209,6 +209,13 @@ var (
 		Japanese: "ファイルシステム {path} に障害が発生しました: {error}", JapaneseAdvice: "journalctl -k でカーネルのログを読み、ディスクを確認してください",
 		Brief: "has failed: {error}", JapaneseBrief: "障害: {error}",
 	})
+	FileSystemErrors = fact.Declare(fact.Kind{
+		Code: "file-system-errors", Params: "path",
+		English:        "the file system {path} has had errors since the host started",
+		Advice:         "read the kernel's log with dmesg, check the disk, and run fsck",
+		Japanese:       "ホストの起動以降、ファイルシステム {path} でエラーが発生しています",
+		JapaneseAdvice: "dmesg でカーネルログを確認し、ディスクを点検して fsck を実行してください",
+	})
 	FileSystemStopped = fact.Declare(fact.Kind{
 		Code: "file-system-stopped", Params: "path",
 		English: "file system {path} has become read-only after an error", Advice: "read the kernel's log with journalctl -k, and check the disk",

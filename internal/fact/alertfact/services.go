@@ -59,6 +59,13 @@ var (
 		English:  "the server refuses writes, because it has reached maxmemory and the policy {policy} frees too little",
 		Japanese: "maxmemory に達し、ポリシー {policy} では十分に解放できないため、サーバーは書き込みを拒否しています",
 	})
+	RedisLacksReplicas = fact.Declare(fact.Kind{
+		Code:           "redis-lacks-replicas",
+		English:        "the server refuses writes, because it has fewer replicas than min-replicas-to-write",
+		Advice:         "check its replicas",
+		Japanese:       "レプリカの数が min-replicas-to-write に満たないため、サーバーは書き込みを拒否しています",
+		JapaneseAdvice: "レプリカを確認してください",
+	})
 	RedisAcceptsWrites = fact.Declare(fact.Kind{
 		Code:     "redis-has-memory",
 		English:  "the server refuses no writes for lack of memory",

@@ -22,8 +22,9 @@ func Failure(path string) error {
 	errStat := unix.Statx(unix.AT_FDCWD, path, 0, unix.STATX_MNT_ID, &file)
 	// ext4 answers stat from memory, but refuses to read an attribute once it has shut down.
 	_, errAttribute := unix.Getxattr(path, "user.futago", nil)
+	errList := list(path) // with errors=continue, ext4 does not shut down
 	for _, fault := range faults {
-		if errors.Is(errStat, fault) || errors.Is(errAttribute, fault) {
+		if errors.Is(errStat, fault) || errors.Is(errAttribute, fault) || errors.Is(errList, fault) {
 			return fault
 		}
 	}
@@ -33,6 +34,18 @@ func Failure(path string) error {
 		return ErrStopped
 	}
 	return nil
+}
+
+// list reads the first entries of a directory.
+func list(path string) error {
+	fd, err := unix.Open(path, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_CLOEXEC|unix.O_NOATIME, 0)
+	if err != nil {
+		return err
+	}
+	defer unix.Close(fd)
+	var entries [512]byte
+	_, err = unix.Getdents(fd, entries[:])
+	return err
 }
 
 // superOptions returns the options of a mount's superblock, which end its line in proc_pid_mountinfo(5).

@@ -173,6 +173,10 @@ func (a *attempt) resultOfRun(r *futago.SessionRun) Result {
 	switch {
 	case r.From != "":
 		result.State, result.Session = Done, r.From
+	case r.Accepted != "":
+		result.State, result.Why, result.By = Waived, ResultSet, r.Accepted
+	case r.End == futago.RunNotStarted && r.Status == futago.JobNormal:
+		result.State, result.Why = Waived, NodeRemoved
 	case r.End == futago.RunIndeterminate && r.Status == futago.JobNormal:
 		result.State, result.Why = Waived, Assumed
 	case r.Interrupted && good: // a command may exit with 0 when it is stopped
@@ -250,7 +254,7 @@ func (a *attempt) observeEnd(j *job, seen *JobRecord) {
 		case result.State == Unknown && seen.State == Owed && (j.Reason != futago.JobSet || j.Status == ""):
 			seen.State = Unknown
 		case result.State == Waived && seen.Status == futago.JobNormal:
-			seen.State, seen.Why = Waived, Assumed
+			seen.State, seen.Why, seen.By = Waived, result.Why, result.By
 		}
 		if run.Child != "" && run.Value != 0 && seen.Failed() {
 			seen.Nested = j.def.Start.Unit

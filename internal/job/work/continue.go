@@ -137,7 +137,8 @@ func (c *continuation) owe(def *futago.Job, j *JobRecord) {
 		c.keep(futago.SessionRun{Job: def.ID, State: futago.JobWaiting, Resume: true})
 	}
 	sends := def.Transfer != nil && def.Transfer.Step == futago.JobSend
-	if j == nil || sends || !onEachNode(def) || !slices.ContainsFunc(j.Nodes, func(n NodeResult) bool { return n.State == Done }) {
+	isKept := func(n NodeResult) bool { return n.State == Done || n.Why == ResultSet }
+	if j == nil || sends || !onEachNode(def) || !slices.ContainsFunc(j.Nodes, isKept) {
 		return
 	}
 	// The job is done on some nodes, so the session begins with a run for each node.
@@ -146,11 +147,15 @@ func (c *continuation) owe(def *futago.Job, j *JobRecord) {
 	for _, group := range j.Nodes {
 		for _, node := range group.Nodes {
 			listed[node] = group.settled() && group.Why != NodeRemoved
-			if listed[node] {
-				c.keep(keptRun(def.ID, node, group.Result, output))
-				output = nil
-			} else {
+			switch run := keptRun(def.ID, node, group.Result, output); {
+			case !listed[node]:
 				owed = append(owed, c.members(node)...)
+			case group.Why == ResultSet:
+				run.From, run.Output, run.Accepted, run.Detail = "", nil, group.By, "accepted "+group.By
+				c.keep(run)
+			default:
+				c.keep(run)
+				output = nil
 			}
 		}
 	}

@@ -16,7 +16,7 @@ import (
 const (
 	// Outcomes has the latest run of each job on each node, by [Outcome.Name].
 	Outcomes record.Class[Outcome] = "lost outcome"
-	// Accounted has, by node, the period for which its agent has named every file.
+	// Accounted has, by node and by [AccountOf] an agent, the period for which the agent has named every file.
 	Accounted record.Class[futago.Period] = "accounted node"
 )
 
@@ -290,3 +290,6 @@ func (w *weighing) rulesOut(when *futago.JobCondition) bool {
 	met := acceptsNormal && (when.Values == "" || when.Values.Has(value))
 	return (passedOver && when.Ended == nil) || (succeeded && !met)
 }
+
+// AccountOf returns an agent's name in [Accounted]. No node's ID has a space.
+func AccountOf(agent string) string { return "agent " + agent }

@@ -171,7 +171,7 @@ func (c *continuation) acceptTried(def *futago.Job, j JobRecord) {
 	j.State, j.Nodes = Owed, slices.Clone(j.Nodes)
 	for i, group := range j.Nodes {
 		if group.left() && !group.untried() {
-			j.Nodes[i].Result = Result{State: Done, Status: futago.JobNormal, Value: NormalValue(def), Session: group.Session}
+			j.Nodes[i].Result = Result{State: Waived, Why: ResultSet, By: c.accepted.by, Status: futago.JobNormal, Value: NormalValue(def)}
 		}
 	}
 	c.Accepted = append(c.Accepted, def.ID)

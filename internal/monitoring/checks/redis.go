@@ -168,7 +168,7 @@ func (s redisState) result(server string, item monitoring.Item, previous redisSt
 	r := monitoring.Result{item, s.save()}
 	if s["master_link_status"] != "" {
 		r = append(r, s.master())
-	} else if s.number("maxmemory") > 0 {
+	} else if s.number("maxmemory") > 0 || s[redisGoodReplicas] != "" {
 		r = append(r, s.writes(previous))
 	}
 	return r
@@ -181,13 +181,24 @@ func (s redisState) usedPercent() float64 {
 const (
 	// redisRefusals counts the commands that were refused for memory, from Redis 6.2.
 	redisRefusals = "errorstat_OOM"
+	// redisGoodReplicas is reported only with min-replicas-to-write, and redisNoReplicas counts the refusals for that.
+	redisGoodReplicas = "min_slaves_good_slaves"
+	redisNoReplicas   = "errorstat_NOREPLICAS"
 	// redisNearlyFull is a percentage of maxmemory. A full server falls a little below its limit when clients leave.
 	redisNearlyFull = 98
 )
 
-// writes judges whether a master with a memory limit accepts writes.
+// writes judges whether a master accepts writes, if it has a memory limit or needs replicas.
 func (s redisState) writes(previous redisState) monitoring.Item {
 	item := monitoring.Item{Key: monitoring.RedisWritesKey}
+	missesReplicas := previous != nil && s[redisNoReplicas] != "" && previous[redisNoReplicas] != s[redisNoReplicas]
+	if s[redisGoodReplicas] == "0" || missesReplicas {
+		item.Outcome = monitoring.Failed
+		return item.Saying(alertfact.RedisLacksReplicas.New())
+	}
+	if s.number("maxmemory") == 0 {
+		return item.Saying(alertfact.RedisAcceptsWrites.New())
+	}
 	hasRefused := s[redisRefusals] != ""
 	refusesNow := hasRefused && previous != nil && previous[redisRefusals] != s[redisRefusals]
 	isFull := s.usedPercent() > 100 || hasRefused && s.usedPercent() >= redisNearlyFull

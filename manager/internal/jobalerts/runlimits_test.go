@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/repository"
 )
 
 func runningIn(s *tasktest.Sim, id string) []futago.SessionRun {
@@ -78,31 +79,55 @@ func TestSimRollingJobThroughFailoversAndRepairs(t *testing.T) {
 	})
 }
 
-func TestSimAcceptedRollingJobRunsOnTheRest(t *testing.T) {
-	tasktest.Run(t, func(s *tasktest.Sim) {
-		nodes := []futago.FacilityID{"n1", "n2", "n3"}
-		s.AddNodes(nodes...)
-		s.Must(s.Propose(&command.ChangeRepository{Revision: 1, Change: futago.RepositoryChange{Scopes: []futago.Scope{{ID: "ALL", Nodes: nodes}}}}))
-		setUnit(s, "{id: u, jobs: [{id: patch, on: ALL, at_once: 1, run: {command: x}}, {id: after, on: n1, when: {job: patch}, run: {command: y}}]}")
-		time.Sleep(time.Second)
-		id := startSession(s, "u")
-		var ran []string
-		for range 5 {
-			time.Sleep(5 * time.Second)
-			runs := runningIn(s, id)
-			if len(runs) == 0 {
-				id = mustPaste(s, "accept u patch").Session
-				continue
-			}
-			ran = append(ran, string(runs[0].Job)+" "+string(runs[0].Node))
-			beginRun(s, runs[0])
-			exit(s, runs[0], map[futago.FacilityID]int{"n2": 1}[runs[0].Node], "")
-		}
+func TestSimRollingJobContinuesWithoutItsFailedNode(t *testing.T) {
+	for name, repair := range map[string]func(*tasktest.Sim) string{
+		"accepted": func(s *tasktest.Sim) string { return mustPaste(s, "accept u patch").Session },
+		"unmanaged": func(s *tasktest.Sim) string {
+			s.Edit(func(e *repository.Edit) error {
+				return e.PutNode(futago.Node{ID: "n2", Platform: futago.PlatformLinux, Unmanaged: true})
+			})
+			return mustPaste(s, "retry u").Session
+		},
+		"out of the scope": func(s *tasktest.Sim) string {
+			s.Edit(func(e *repository.Edit) error {
+				return e.PutScope(futago.Scope{ID: "APP", Nodes: []futago.FacilityID{"n1", "n3"}})
+			})
+			return mustPaste(s, "retry u").Session
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) { continueRolling(s, repair) })
+		})
+	}
+}
+
+func continueRolling(s *tasktest.Sim, repair func(*tasktest.Sim) string) {
+	ops := s.RouteAll()
+	nodes := []futago.FacilityID{"n1", "n2", "n3"}
+	s.AddNodes(nodes...)
+	s.Must(s.Propose(&command.ChangeRepository{Revision: 1, Change: futago.RepositoryChange{Scopes: []futago.Scope{{ID: "APP", Nodes: nodes}}}}))
+	setUnit(s, "{id: u, jobs: [{id: patch, on: APP, at_once: 1, run: {command: x}}, {id: after, on: n1, when: {job: patch}, run: {command: y}}]}")
+	time.Sleep(time.Second)
+	id := startSession(s, "u")
+	var ran []string
+	for range 5 {
 		time.Sleep(5 * time.Second)
-		if want := []string{"patch n1", "patch n2", "patch n3", "after n1"}; !slices.Equal(ran, want) || len(unfinished(s, "u")) > 0 {
-			s.Errorf("got %q, want %q and no unfinished work", ran, want)
+		runs := runningIn(s, id)
+		if len(runs) == 0 {
+			id = repair(s)
+			continue
 		}
-	})
+		ran = append(ran, string(runs[0].Job)+" "+string(runs[0].Node))
+		beginRun(s, runs[0])
+		exit(s, runs[0], map[futago.FacilityID]int{"n2": 1}[runs[0].Node], "")
+	}
+	time.Sleep(5 * time.Second)
+	if want := []string{"patch n1", "patch n2", "patch n3", "after n1"}; !slices.Equal(ran, want) || len(unfinished(s, "u")) > 0 {
+		s.Errorf("got %q, want %q and no unfinished work", ran, want)
+	}
+	if told := ops.Notices("job-failed"); len(told) != 2 || told[1].Priority != alert.Removed {
+		s.Errorf("got %+v, want the failure, and an end that is no recovery", told)
+	}
 }
 
 func TestSimBusyScheduleSkipsQuietly(t *testing.T) {

@@ -8,7 +8,9 @@ import (
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/repository"
 )
 
 // HeldByLoss reports whether a session waits for a decision about a lost history. It runs nothing,
@@ -134,11 +136,42 @@ func (l Ledger) weighFiles(ctx context.Context, r *work.Record, latest futago.Pe
 		return ignoreNotFound(err)
 	}
 	for _, node := range l.Machine.Index(private.Key{}).Nodes(t.File.On) {
-		told, _, err := work.Accounted.Get(ctx, l.Records(), string(node))
-		if err != nil || !told.Until.Equal(latest.Until) {
-			return err
+		for _, name := range append(l.accountsOfHosts(node), string(node)) {
+			told, _, err := work.Accounted.Get(ctx, l.Records(), name)
+			if err != nil || !told.Until.Equal(latest.Until) {
+				return err
+			}
 		}
 	}
 	r.NoFiles()
 	return nil
+}
+
+// accountsOfHosts names the account of each host that a moving node may have had in the lost time.
+func (l Ledger) accountsOfHosts(id futago.FacilityID) (names []string) {
+	nodes := l.Machine.Index(private.Key{})
+	if node, _ := nodes.Node(id); len(node.HostNames) < 2 || l.Machine.Version(private.Key{}) < clusterversion.V8 {
+		return nil
+	}
+	l.Machine.FindAgent(private.Key{}, func(agent *futago.Agent) bool {
+		if MayHaveServed(nodes, agent, id) {
+			names = append(names, work.AccountOf(agent.ID))
+		}
+		return false
+	})
+	if len(names) < 2 { // the node's own account is that host's
+		return nil
+	}
+	return names
+}
+
+// MayHaveServed reports whether an agent serves a node whenever its host has the node's address.
+// The leader of a restored cluster does not know which hosts have had a floating address.
+func MayHaveServed(nodes *repository.Index, agent *futago.Agent, id futago.FacilityID) bool {
+	if len(agent.Facilities) > 0 {
+		return slices.Contains(agent.Facilities, id)
+	}
+	node, _ := nodes.Node(id)
+	served, _ := nodes.Agent(futago.AgentPoll{HostNames: agent.KnownAs, Addresses: node.Addresses})
+	return slices.Contains(served, id)
 }

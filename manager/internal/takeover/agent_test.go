@@ -76,7 +76,7 @@ func (*agent) News(...futago.FacilityID) {}
 func (*agent) Prod(...futago.FacilityID) {}
 func (*agent) Served(a futago.Agent) (current, former []futago.FacilityID, err error) {
 	if len(a.KnownAs) > 0 { // a host of the moving node, which the leader may not have seen there
-		return nil, nil, nil
+		return a.Facilities, nil, nil
 	}
 	return []futago.FacilityID{"n1"}, nil, nil
 }

@@ -17,11 +17,13 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/watch"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/evidence"
 	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
 )
 
@@ -192,6 +194,35 @@ func TestSimLateAccountSettlesAMovedFile(t *testing.T) {
 		w.pass(5*time.Second, 10*time.Second)
 		if left := w.mover.unknownButLoaded(); len(left) > 0 || len(w.violations) > 0 {
 			s.Errorf("still unknown: %v; violations: %v", left, w.violations)
+		}
+	})
+}
+
+func TestSimMovingNodesFilesAwaitBothHosts(t *testing.T) {
+	tasktest.Seeds(t, 1, func(s *tasktest.Sim) {
+		w := newSite(s, "")
+		defer w.agent.stop()
+		defer w.mover.stop()
+		for _, a := range w.mover.agents {
+			w.Must(w.Propose(&command.PutAgent{Agent: a.Agent, Token: &futago.AgentToken{ID: a.ID, Agents: 1, ExpiresAt: time.Now().Add(time.Hour)}}))
+		}
+		backup := w.backUpAndContinue()
+		w.mover.silent = true
+		w.restoreAndAdopt(backup)
+		isUnknown := func(after futago.Agent) bool {
+			w.Must(w.Services().Agents.TakeAccount(w.Context(), after, evidence.Account{Lost: w.Leader().Accounts.Lost(), Now: time.Now(), Complete: true}))
+			time.Sleep(15 * time.Second)
+			list, err := ledger.Ledger{Replica: w.Replica()}.List(w.Context(), "")
+			w.Must(err)
+			return slices.ContainsFunc(list, func(x work.UnfinishedWork) bool { return x.Cause.By == "shared" && x.Inputs["trigger.path"] == "" })
+		}
+		holder := w.mover.agents[w.a].Agent
+		holder.Facilities = []futago.FacilityID{"x"}
+		if !isUnknown(holder) {
+			s.Error("the trigger's files are settled, although the other host has not told")
+		}
+		if isUnknown(w.mover.agents[w.b].Agent) {
+			s.Error("the trigger's files are still unknown after both hosts have told")
 		}
 	})
 }

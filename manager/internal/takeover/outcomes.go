@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/evidence"
 	"github.com/futago/futago/internal/run/runoutput"
+	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -31,7 +32,7 @@ func (a *Accounts) Take(ctx context.Context, agent futago.Agent, in *evidence.Ac
 		return err
 	}
 	isOwn := func(node futago.FacilityID) bool {
-		return slices.Contains(current, node) || slices.Contains(former, node) || mayHaveServed(r, agent, node)
+		return slices.Contains(current, node) || slices.Contains(former, node) || ledger.MayHaveServed(r.Machine.Index(private.Key{}), &agent, node)
 	}
 	ahead := a.env.Now().Sub(in.Now)
 	files := slices.DeleteFunc(slices.Clone(in.Files), func(f evidence.File) bool { return !isOwn(f.Facility) })
@@ -57,22 +58,13 @@ func (a *Accounts) Take(ctx context.Context, agent futago.Agent, in *evidence.Ac
 	for i := 0; err == nil && in.Complete && i < len(current); i++ {
 		err = work.Accounted.Put(&b, string(current[i]), lost)
 	}
+	if err == nil && in.Complete {
+		err = work.Accounted.Put(&b, work.AccountOf(agent.ID), lost)
+	}
 	if err != nil || len(b.Writes) == 0 {
 		return err
 	}
 	return log.Write(ctx, b)
-}
-
-// mayHaveServed reports whether an agent serves a node whenever its host has the node's address.
-// The leader of a restored cluster does not know which hosts have had a floating address.
-func mayHaveServed(r *task.Replica, agent futago.Agent, id futago.FacilityID) bool {
-	if len(agent.Facilities) > 0 {
-		return slices.Contains(agent.Facilities, id)
-	}
-	nodes := r.Machine.Index(private.Key{})
-	node, _ := nodes.Node(id)
-	served, _ := nodes.Agent(futago.AgentPoll{HostNames: agent.KnownAs, Addresses: node.Addresses})
-	return slices.Contains(served, id)
 }
 
 // takeRun adds the outcome of a run whose result the log lacks.

@@ -71,7 +71,7 @@ func TestMonitorForm(t *testing.T) {
 	}
 	checks := reflect.TypeFor[monitoring.Check]().NumField()
 	if n := slices.IndexFunc(fields, func(f Field) bool { return !f.Variant }); n != checks {
-		t.Fatalf("layouts.txt offers %d of %d checks", n, checks)
+		t.Fatalf("layouts.txt offers %d of %d checks; add the new one to the monitor's variants there", n, checks)
 	}
 	if on := fields[checks+1]; on.Label != "対象" || !on.Required || on.Pick != "nodes scopes" {
 		t.Errorf("on is %+v", on)
