@@ -39,7 +39,7 @@ type Route struct {
 
 // Step adds channels once an alert has been open and unacknowledged for a time.
 type Step struct {
-	After    futago.Duration `json:"after"`
+	After    futago.Duration `json:"after" doc:"Counted from the route's first message."`
 	Channels []string        `json:"channels"`
 	Calendar string          `json:"calendar,omitempty"`
 }
