@@ -370,6 +370,16 @@ func TestRestartsAndHealth(t *testing.T) {
 	r.after(time.Minute, "critical .* fails its health check")
 }
 
+func TestPause(t *testing.T) {
+	r := newService(t)
+	r.app.container.State.Status = "paused"
+	r.after(time.Minute, "unknown .*is paused")
+	r.restartAgent()
+	r.after(lasting, "warning .*is paused")
+	r.app.container.State.Status = "running"
+	r.after(time.Minute, up)
+}
+
 func TestNewContainerKeepsRestarting(t *testing.T) {
 	r := newRuntime(t)
 	r.run()

@@ -35,8 +35,10 @@ func (s *service) item(name string, seen *sighting, now time.Time) (item monitor
 		item.Outcome = monitoring.Pending
 		restarts := seen != nil && active(seen.State.Status)
 		return item, restarts || s.Fault != nil || s.Established && now.Sub(r.Noticed) < proving
-	case runs && seen.State.Status == "paused":
-		return item, false
+	case runs && !r.Paused.IsZero() && now.Sub(r.Paused) >= lasting:
+		return saying(item, monitoring.Degraded, alertfact.ContainerPaused.New(name)), true
+	case runs && !r.Paused.IsZero(): // as for a backup
+		return saying(item, monitoring.Pending, alertfact.ContainerPaused.New(name)), true
 	case runs && r.Unhealthy:
 		return saying(item, monitoring.Failed, alertfact.ContainerUnhealthy.New(name)), true
 	case !runs || s.Fault != nil || seen.State.Health.Status == "starting" || seen.State.Health.Status == "unhealthy":

@@ -27,6 +27,8 @@ type run struct {
 	OutOfMemory time.Time `json:"out_of_memory,omitzero"`
 	// Unhealthy says that it failed its health check before anyone asked it to stop.
 	Unhealthy bool `json:"unhealthy,omitempty"`
+	// Paused is when a check first found it paused.
+	Paused time.Time `json:"paused,omitzero"`
 	// Witnessed says that the agent has the event of the exit, and so those that follow it.
 	Witnessed bool `json:"witnessed,omitempty"`
 	// Signalled is when Docker last sent it a signal for a client.
@@ -46,6 +48,15 @@ func (r *run) ended() bool { return !r.Noticed.IsZero() }
 func (r *run) end(at time.Time, code int, now time.Time) {
 	if !r.ended() {
 		r.Ended, r.Code, r.Noticed = at, code, now
+	}
+}
+
+func (r *run) notePause(paused bool, now time.Time) {
+	switch {
+	case !paused:
+		r.Paused = time.Time{}
+	case r.Paused.IsZero():
+		r.Paused = now
 	}
 }
 

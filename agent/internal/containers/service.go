@@ -84,6 +84,7 @@ func (s *service) observe(name string, found *survey, now time.Time) {
 	r.Kept = !seen.HostConfig.AutoRemove
 	if runs {
 		r.Interrupted = false
+		r.notePause(state.Status == "paused", now)
 		r.noteHealth(state.Health.Status == "unhealthy", now)
 		return
 	}
