@@ -16,6 +16,12 @@ type PartCondition string
 // OnBattery is the condition of a UPS that has lost its input power.
 const OnBattery PartCondition = "on-battery"
 
+// BatteryTest is the condition of a UPS that runs on battery to test it. Only polls report it, and it is no fault.
+const BatteryTest PartCondition = "battery-test"
+
+// batteryTestWait is how long an event of running on battery waits for a poll that finds a [BatteryTest].
+const batteryTestWait = 10 * time.Second
+
 const (
 	linkPrefix   = "link "
 	sensorPrefix = "sensor "
@@ -233,6 +239,26 @@ func (s *State) endEvents(now time.Time, sig Signal) {
 			s.calm(a, now, sig)
 		default:
 			s.closeUnsignalled(a, now, Resolved, sig.Fact)
+		}
+	}
+}
+
+// mayBeBatteryTest reports whether a poll may yet show that the event of an alert came from a test.
+func (p *policy) mayBeBatteryTest(a *Alert) bool {
+	return a.Source == FromRule && a.Condition == OnBattery && !passed(p.now, a.Since.Add(batteryTestWait), batteryTestWait)
+}
+
+// endBatteryTest ends the alerts of the events that a test has caused. Channels that have not heard of them never will.
+func (s *State) endBatteryTest(now time.Time, sig Signal) {
+	for _, a := range s.conditions.of(sig.Node, OnBattery) {
+		if a.Source != FromRule {
+			continue
+		}
+		if a.Open() {
+			s.closeUnsignalled(a, now, Resolved, sig.Fact)
+		}
+		if a.Hold == holdParentCheck || !now.After(a.Since.Add(batteryTestWait)) {
+			s.withhold(a, now, withholding{hold: holdCauseOpen, reason: sig.Message})
 		}
 	}
 }

@@ -93,3 +93,8 @@ func TestEndOfANotifiedAlertIsNotShownAsWithheld(t *testing.T) {
 		t.Error(h)
 	}
 }
+
+func TestPeakThatACauseExplainedIsNotSent(t *testing.T) {
+	w := newWorld(t, atOnce+"dependencies: [{name: d, on: ALL, parents: gw}]")
+	w.play("gw=critical a=critical > ops:gw=critical; 2m; gw=ok > ops:gw=ok; 2m a=warning a=confirm > ops:a=warning; 1h", true)
+}

@@ -93,6 +93,8 @@ func (s *State) withheld(p *policy, a *Alert, routes []*Route) withholding {
 		return withholding{hold: holdParentCheck, reason: "waiting in case the node or its parents are down"}
 	case p.awaitsCause(a, b.wait):
 		return withholding{hold: holdParentCheck, reason: awaitingParents}
+	case p.mayBeBatteryTest(a):
+		return withholding{hold: holdParentCheck, reason: "waiting in case the UPS tests its battery"}
 	case waiting != nil:
 		return w.alsoAwaiting(waiting, explainer, channels)
 	}

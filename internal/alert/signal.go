@@ -33,6 +33,10 @@ const (
 // signal applies one signal.
 func (s *State) signal(now time.Time, sig Signal) {
 	sig = s.bounded(sig)
+	if sig.Kind == Polled && sig.Condition == BatteryTest {
+		s.endBatteryTest(now, sig)
+		return
+	}
 	if sig.Kind == Polled {
 		s.endEvents(now, sig)
 		return

@@ -73,7 +73,8 @@ func (s *Set) nameCondition(h *Hit, node futago.FacilityID, v variables) {
 		name, index := v.portOf(part)
 		port, _ := s.findPort(node, name, index)
 		h.muted = port.Quiet && h.wins()
-		if name = cmp.Or(port.Name, name); name != "" && !port.Quiet {
+		name = cmp.Or(port.Name, name)
+		if name != "" && !port.Quiet {
 			h.Condition = alert.LinkDown(name)
 		}
 	}

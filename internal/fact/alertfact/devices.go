@@ -14,6 +14,11 @@ var (
 		English:  "the UPS no longer runs on battery",
 		Japanese: "UPS はバッテリー運転を終了しました",
 	})
+	TestsBattery = fact.Declare(fact.Kind{
+		Code:     "tests-battery",
+		English:  "the UPS tests its battery",
+		Japanese: "UPS はバッテリーのテスト中です",
+	})
 	PartHealthy = fact.Declare(fact.Kind{
 		Code:     "part-healthy",
 		English:  "the device reports that the part is healthy",

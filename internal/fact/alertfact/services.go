@@ -145,6 +145,11 @@ var (
 		English:  "container {container} is down, and the cause is unknown",
 		Japanese: "コンテナー {container} は停止しています。原因は不明です",
 	})
+	ContainerPaused = fact.Declare(fact.Kind{
+		Code: "container-paused", Params: "container",
+		English:  "container {container} is paused",
+		Japanese: "コンテナー {container} は一時停止しています",
+	})
 	NoContainerRuntime = fact.Declare(fact.Kind{
 		Code:    "no-container-runtime",
 		English: "this host has no socket of Docker or Podman", Advice: "for Podman, run systemctl enable --now podman.socket",

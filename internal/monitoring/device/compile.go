@@ -49,8 +49,8 @@ type source struct {
 	detail []computed
 	// stateColumn is the first column that state reads.
 	stateColumn string
-	// onBattery is the key in labels of that condition, or "".
-	onBattery string
+	// onBattery and batteryTest are the keys in labels of those conditions, or "".
+	onBattery, batteryTest string
 	// isEnumeration says that it is an [Enumeration], whose labels are a MIB's.
 	further, summary, isEnumeration bool
 }
@@ -204,6 +204,10 @@ func (b *builder) state(out *source, s *State) (err error) {
 	out.onBattery = strings.ToLower(s.OnBattery)
 	if s.OnBattery != "" && out.labels[out.onBattery].outcome == "" {
 		return invalidf("state.on_battery: is not a value of warning or critical")
+	}
+	out.batteryTest = strings.ToLower(s.BatteryTest)
+	if _, isOK := s.OK[s.BatteryTest]; s.BatteryTest != "" && (!isOK || s.OnBattery == "") {
+		return invalidf("state.battery_test: must be a value of ok, and needs on_battery")
 	}
 	own := &builder{columns: b.columns}
 	out.state, err = own.parse("state.of", cmp.Or(s.Of, "state"))

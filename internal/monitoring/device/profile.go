@@ -70,8 +70,9 @@ type State struct {
 	Critical map[string]string `json:"critical,omitempty"`
 	Absent   map[string]string `json:"absent,omitempty" doc:"An empty slot: a failure only if the part was there before."`
 	// OnBattery joins the alert with those of the rules whose condition is on-battery.
-	OnBattery string            `json:"on_battery,omitzero" since:"8" doc:"The value that says that a UPS has lost its input power."`
-	Detail    map[string]string `json:"detail,omitzero" since:"8" doc:"Expressions by metric, for the message of a fault. They are not stored."`
+	OnBattery   string            `json:"on_battery,omitzero" since:"8" doc:"The value that says that a UPS has lost its input power."`
+	BatteryTest string            `json:"battery_test,omitzero" since:"8" doc:"The value that says that a UPS tests its battery. Its events of running on battery then notify nobody."`
+	Detail      map[string]string `json:"detail,omitzero" since:"8" doc:"Expressions by metric, for the message of a fault. They are not stored."`
 }
 
 // Limits are expressions. A value beyond one is a problem; a limit that is missing or 0 is ignored.

@@ -114,7 +114,10 @@ func (s *source) judge(item *monitoring.Item, state value, r row) {
 	if isFault { // a notification has only the message
 		item.Message += readingOf(slices.Concat(measured(Sensors, s.detail, r), item.Values))
 	}
-	if s.onBattery != "" && (key == s.onBattery || l.outcome == "") {
+	switch {
+	case s.batteryTest != "" && key == s.batteryTest:
+		item.Condition = alert.BatteryTest
+	case s.onBattery != "" && (key == s.onBattery || l.outcome == ""):
 		item.Condition = alert.OnBattery
 	}
 }

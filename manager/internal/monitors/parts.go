@@ -18,6 +18,8 @@ import (
 const (
 	// eventPollGap is the least time between the polls of one monitor that events cause.
 	eventPollGap = 15 * time.Second
+	// batteryPollGap replaces it for events of running on battery, whose alerts wait for the poll.
+	batteryPollGap = 3 * time.Second
 	// maxEvents is how many conditions of one node await a poll.
 	maxEvents = 2 * monitoring.MaxItems
 )
@@ -34,6 +36,8 @@ type eventPolls struct {
 	// after is when the cache of the device has expired, or zero if no poll must follow that.
 	after time.Time
 	last  time.Time
+	// gap is the least time after the last poll.
+	gap time.Duration
 }
 
 // findPartPollers returns the instances that list each node's ports or sensors.
@@ -122,6 +126,10 @@ func (e *Engine) requestPolls(c *config, node futago.FacilityID, condition alert
 	for _, in := range c.partPollers()[node] {
 		if in.polls(condition) {
 			in.eventPolls.atOnce, in.eventPolls.after = true, time.Now().Add(alert.CacheTime+time.Second)
+			in.eventPolls.gap = eventPollGap
+			if condition == alert.OnBattery {
+				in.eventPolls.gap = batteryPollGap
+			}
 			e.pollForEvents(c, in)
 		}
 	}
@@ -136,7 +144,7 @@ func (e *Engine) pollForEvents(c *config, in *instance) {
 	now := time.Now()
 	isLast := !now.Before(p.after)
 	isUnscheduled := in.assignment == nil && in.schedule == nil
-	if !p.atOnce && !isLast || now.Sub(p.last) < eventPollGap || isUnscheduled || !e.repeat(c, in) {
+	if !p.atOnce && !isLast || now.Sub(p.last) < p.gap || isUnscheduled || !e.repeat(c, in) {
 		return
 	}
 	p.atOnce, p.last = false, now
@@ -165,6 +173,9 @@ func (e *Engine) weighEvents(in *instance, at time.Time, r monitoring.Result) (_
 		isCached := at.Before(event.at)
 		end := alert.Signal{Subject: in.subject(""), Kind: alert.Polled, Condition: condition, Priority: alert.OK, Onset: at}
 		switch {
+		case condition == alert.OnBattery && slices.ContainsFunc(r, testsBattery):
+			end.Condition = alert.BatteryTest
+			end = end.Saying(alertfact.TestsBattery.New())
 		case isCached:
 			doubtAll(items, event.isFault)
 			continue
@@ -172,7 +183,7 @@ func (e *Engine) weighEvents(in *instance, at time.Time, r monitoring.Result) (_
 			port, _ := condition.Port()
 			end = end.Saying(alertfact.PortShutDown.New(port))
 			end.Priority = alert.Removed
-		case len(items) > 0 && !slices.ContainsFunc(items, isUnhealthy):
+		case in.showHealth(items):
 			end = end.Saying(condition.Over())
 		default:
 			continue
@@ -196,6 +207,16 @@ func (in *instance) itemsOf(c alert.PartCondition, r monitoring.Result) (items [
 		}
 	}
 	return items, port.IsShut()
+}
+
+func testsBattery(item monitoring.Item) bool { return item.Condition == alert.BatteryTest }
+
+// showHealth reports whether the items of a condition are evidence that it is over.
+func (in *instance) showHealth(items []*monitoring.Item) bool {
+	undecided := func(item *monitoring.Item) bool {
+		return item.Outcome == monitoring.Pending && !in.policy.Kind.ListsPorts
+	}
+	return len(items) > 0 && !slices.ContainsFunc(items, isUnhealthy) && !slices.ContainsFunc(items, undecided)
 }
 
 // isUnhealthy is false for a port that is up, and only lacks its rates so far.

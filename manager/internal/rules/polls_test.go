@@ -47,6 +47,7 @@ type polledSwitch struct {
 	ports     []*switchPort
 	fanFailed bool
 	onBattery bool
+	inTest    bool
 	polls     int
 }
 
@@ -81,6 +82,9 @@ func (w *polledSwitch) check(_ context.Context, c *monitoring.Check, _ *futago.N
 	defer w.mu.Unlock()
 	if c.SNMP.Table == "sensors" {
 		failed := map[bool]monitoring.Outcome{true: monitoring.Failed}
+		if w.inTest {
+			return monitoring.Result{{Key: "Fan 1"}, {Key: "Output", Condition: alert.BatteryTest}, {Key: "Output source", Condition: alert.BatteryTest}}
+		}
 		return monitoring.Result{
 			{Key: "Fan 1", Outcome: failed[w.fanFailed], Condition: alert.SensorFault(fanState)},
 			{Key: "Output", Outcome: failed[w.onBattery], Condition: alert.OnBattery},
@@ -276,11 +280,28 @@ func TestSimPartsAreToldOnce(t *testing.T) {
 		w.expect(alert.Critical)
 		w.change(func() { w.fanFailed, w.onBattery = false, true })
 		w.send("E.318.0.5", "M.33.2.0.1")
-		w.expect(alert.Critical, alert.OK)
+		w.expect(alert.OK, alert.Critical)
 		w.change(func() { w.onBattery = false })
 		w.expect(alert.OK)
 		w.send("E.318.0.5") // too short for a poll, and its end is lost
 		w.expect(alert.Critical, alert.OK)
+	})
+}
+
+func TestSimBatteryTestPagesNobody(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		w := newPolledSwitch(s)
+		w.change(func() { w.inTest = true })
+		w.send("E.318.0.5", "M.33.2.0.1")
+		time.Sleep(8 * time.Second)
+		w.change(func() { w.inTest = false })
+		w.send("E.318.0.9")
+		w.expect()
+		w.change(func() { w.inTest = true })
+		w.send("E.318.0.5")
+		time.Sleep(8 * time.Second)
+		w.change(func() { w.inTest, w.onBattery = false, true }) // the power has failed during the test
+		w.expect(alert.Critical)
 	})
 }
 

@@ -58,12 +58,16 @@ rules:
   clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E1\b'}
   message: "a battery must be replaced"
   recovery: "no battery must be replaced any more"
+  condition: sensor
+  part: 1.3.6.1.2.1.33.1.6.1.0
 - name: ups-battery-low
   priority: critical
   event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E3\b'}
   clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E3\b'}
   message: "the battery is low"
   recovery: "the battery is no longer low"
+  condition: sensor
+  part: 1.3.6.1.2.1.33.1.2.1.0
 - name: ups-temperature
   priority: critical
   event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E5\b'}
@@ -115,11 +119,15 @@ rules:
   clear: {trap: 1.3.6.1.4.1.318.0.11}
   message: "the battery is low"
   recovery: "the battery is no longer low"
+  condition: sensor
+  part: 1.3.6.1.4.1.318.1.1.1.2.1.1.0
 - name: apc-battery-bad
   event: {trap: 1.3.6.1.4.1.318.0.17}
   clear: {trap: 1.3.6.1.4.1.318.0.36}
   message: "the battery must be replaced"
   recovery: "the battery was replaced"
+  condition: sensor
+  part: 1.3.6.1.4.1.318.1.1.1.2.2.4.0
 - name: apc-overload
   priority: critical
   event: {trap: 1.3.6.1.4.1.318.0.2}
@@ -137,6 +145,8 @@ rules:
   clear: {trap: 1.3.6.1.4.1.318.0.10}
   message: "the self-test failed"
   recovery: "the self-test passed"
+  condition: sensor
+  part: 1.3.6.1.4.1.318.1.1.1.7.2.3.0
 - name: apc-communication
   event: {trap: 1.3.6.1.4.1.318.0.1}
   clear: {trap: 1.3.6.1.4.1.318.0.8}

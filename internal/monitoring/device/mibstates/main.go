@@ -100,7 +100,7 @@ func main() {
 	}
 	for _, oid := range slices.SortedFunc(maps.Keys(found), device.CompareOIDs) {
 		e := found[oid]
-		fmt.Println(e.Line())
+		fmt.Fprintln(os.Stdout, e.Line())
 	}
 	log.Printf("%d columns in %d files, of which %d do not compile", len(found), len(l.paths), faulty)
 }

@@ -36,6 +36,7 @@ sensors:
     warning: {5: sleeping, 6: software bypass, 8: rebooting, 9: switched bypass, 11: sleeping until power returns}
     critical: {3: on battery, 7: off, 10: bypass after a hardware failure, 16: emergency bypass}
     on_battery: 3
+    battery_test: 15
     detail: {charge_percent: charge, runtime_minutes: ticks / 6000}
 - key: Self-test
   further: true
@@ -100,6 +101,7 @@ sensors:
     warning: {5: sleeping, 7: rebooting, 9: on bypass}
     critical: {3: on battery, 6: off, 11: overloaded}
     on_battery: 3
+    battery_test: test
     detail: {charge_percent: charge, runtime_minutes: ticks / 6000}
 - key: Self-test
   further: true

@@ -102,6 +102,7 @@ sensors:
     warning: {4: on bypass}
     critical: {2: no output, 5: on battery}
     on_battery: 5
+    battery_test: test
     detail: {charge_percent: charge, runtime_minutes: minutes}
 - key: "Output {index}"
   under: 1.3.6.1.2.1.33.1.4.4.1
@@ -112,6 +113,7 @@ sensors:
   columns: {frequency: 2, volts: 3}
   values: {volts: volts, hertz: frequency / 10}
 - key: Alarms
+  summary: true
   under: 1.3.6.1.2.1.33.1.6
   columns: {alarms: 1.0, source: 1.3.6.1.2.1.33.1.4.1.0, test: 1.3.6.1.2.1.33.1.7.3.0}
   when: alarms >= 0
