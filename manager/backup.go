@@ -26,6 +26,9 @@ func (s service) Backup(ctx context.Context, passphrase string, begin func(ctx c
 			WithAction("wait for it, or ask the other manager")
 	}
 	defer s.m.backingUp.Unlock()
+	if err := s.m.services.CommitSamples(ctx); err != nil {
+		s.m.log.Warn("the backup may lack the newest samples", "err", err)
+	}
 	rotated := s.m.keyring().Digest()
 	keys, err := s.m.sealKeys(ctx, passphrase)
 	if err != nil {

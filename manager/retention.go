@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/enddates"
 	"github.com/futago/futago/manager/internal/expiry"
+	"github.com/futago/futago/manager/internal/history"
 	"github.com/futago/futago/manager/internal/takeover"
 )
 
@@ -113,6 +114,7 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 		finding.Advise(st, term.Groups.LostPairs()...)
 	}
 	backups.Report(ctx, s.replica.Records(), st)
+	history.Report(ctx, s.replica.Records(), st)
 	if st.ClusterVersion >= clusterversion.V2 {
 		if _, set, err := expiry.Policy(ctx, s.replica); err == nil && !set {
 			finding.Advise(st, finding.NoRetention.New())

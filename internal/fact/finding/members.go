@@ -144,6 +144,13 @@ var (
 		English:  "days until the disk of {@member} is full, at the recent rate: {days}",
 		Japanese: "最近のペースで {@member} のディスクが満杯になるまでの日数: {days}",
 	})
+	SamplesStalled = fact.Declare(fact.Kind{
+		Code: "samples-stalled", Params: "at",
+		English:        "the metric history could not store samples at {at}, so those that agents reported then may be missing",
+		Advice:         "see the leader's log",
+		Japanese:       "{at} にメトリクス履歴がサンプルを保存できなかったため、その時点でエージェントが報告したサンプルが欠けている可能性があります",
+		JapaneseAdvice: "リーダーのログを確認してください",
+	})
 	NoRetention = fact.Declare(fact.Kind{
 		Code:           "no-retention",
 		English:        "no retention policy is set, so events are kept until the disk is full",

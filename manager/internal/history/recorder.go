@@ -50,6 +50,8 @@ type Recorder struct {
 	lost      lostSamples
 	deletions chan deletion
 	censuses  chan chan timeseries.Census // each is closed after its reply, or after a failure
+	// stallRecorded is when the log last took the record of a stall.
+	stallRecorded atomic.Pointer[time.Time]
 
 	mu             sync.Mutex // guards the rest
 	queue          []monitoring.Sample
@@ -116,9 +118,6 @@ func (r *Recorder) Throttle(ctx context.Context) error {
 	return ignoreStall(r.await(ctx, halfEmpty))
 }
 
-// Commit waits until the samples that are queued now are committed, or the recorder has stalled.
-func (r *Recorder) Commit(ctx context.Context) error { return ignoreStall(r.awaitQueued(ctx)) }
-
 // errStalled ends the wait for a recorder that has committed nothing for [maxStall].
 var errStalled = errors.New("the metric history has stalled")
 
@@ -129,7 +128,8 @@ func ignoreStall(err error) error {
 	return err
 }
 
-func (r *Recorder) awaitQueued(ctx context.Context) error {
+// AwaitQueued waits until the samples that are queued now are committed. It fails if the recorder has stalled.
+func (r *Recorder) AwaitQueued(ctx context.Context) error {
 	r.mu.Lock()
 	added, sets := r.added, r.setsAdded
 	r.mu.Unlock()

@@ -60,7 +60,7 @@ func (r *Recorder) CatchUp(ctx context.Context) {
 func (r *Recorder) Flush(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, MaxCatchUp)
 	defer cancel()
-	err := r.awaitQueued(ctx)
+	err := r.AwaitQueued(ctx)
 	if err != nil {
 		r.env.Log.Warn("the newest samples may be lost: they were not committed before the leader stepped down", "err", err)
 	}

@@ -3,6 +3,7 @@ package serve
 import (
 	"context"
 	"net/url"
+	"time"
 
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/manager/internal/history"
@@ -25,8 +26,15 @@ type committedSamples struct {
 
 var heldSamplesQuery = Query[committedSamples]{"/peer/v1/held-samples", "the newest samples"}
 
+const (
+	// allSamples is the parameter that also asks for the samples of the last second, and waits for them.
+	allSamples = "all"
+	// commitTimeout is how long a backup waits for them. It must also be possible without a quorum.
+	commitTimeout = 5 * time.Second
+)
+
 // answerHeldSamples commits the samples that the leader has held back.
-func (s *Host) answerHeldSamples(ctx context.Context, _ url.Values) (committedSamples, error) {
+func (s *Host) answerHeldSamples(ctx context.Context, params url.Values) (committedSamples, error) {
 	l := s.Term()
 	if l == nil {
 		return committedSamples{}, s.notLeading()
@@ -35,8 +43,28 @@ func (s *Host) answerHeldSamples(ctx context.Context, _ url.Values) (committedSa
 	if err != nil {
 		return committedSamples{}, err
 	}
-	l.Samples.CatchUp(ctx)
-	return committedSamples{Index: replica.Machine.Applied().Index}, nil
+	if params.Has(allSamples) {
+		err = l.Samples.AwaitQueued(ctx)
+	} else {
+		l.Samples.CatchUp(ctx)
+	}
+	return committedSamples{Index: replica.Machine.Applied().Index}, err
+}
+
+// CommitSamples waits until this manager's copy has every sample that the leader has now.
+func (s *Host) CommitSamples(ctx context.Context) error {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
+	defer cancel()
+	committed, err := heldSamplesQuery.Ask(ctx, s, url.Values{allSamples: {"true"}}, s.answerHeldSamples)
+	if err != nil {
+		return err
+	}
+	task.AwaitApplied(ctx, replica.Machine, committed.Index)
+	return ctx.Err()
 }
 
 // awaitHeldSamples waits briefly until this manager's copy has the samples that the leader has held back.
