@@ -19,7 +19,7 @@ import (
 // Respell rewrites JSON that spells its values as a file may, into the JSON of the type t. Missing and null
 // members stay so, and so do the top-level members in extra. On an error it returns the path of the field.
 func Respell(_ private.Key, doc json.RawMessage, t reflect.Type, extra []string) (_ json.RawMessage, field string, _ error) {
-	r := respeller{reader: reader{fields: map[reflect.Type]map[string][]int{}}, extra: extra}
+	r := respeller{extra: extra}
 	out, err := r.value(doc, t, place{})
 	return out, r.failed, err
 }

@@ -14,6 +14,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 
 	"go.yaml.in/yaml/v3"
@@ -65,7 +66,7 @@ func readList(file []byte, list reflect.Value, resolve func(secretref.Reference)
 	if err != nil {
 		return err
 	}
-	r := reader{left: maxAliased, fields: map[reflect.Type]map[string][]int{}, resolve: resolve}
+	r := reader{left: maxAliased, resolve: resolve}
 	for _, n := range docs {
 		if err := r.dropReadOnly(n, list.Type().Elem()); err != nil {
 			return err
@@ -85,11 +86,10 @@ func readList(file []byte, list reflect.Value, resolve func(secretref.Reference)
 }
 
 type reader struct {
-	left   int                               // values that may still come from aliases
-	depth  int                               // of aliases around the present value
-	key    string                            // of the map entry around the current value
-	field  string                            // of the object around the current value
-	fields map[reflect.Type]map[string][]int // places of fields by their names in JSON
+	left  int    // values that may still come from aliases
+	depth int    // of aliases around the present value
+	key   string // of the map entry around the current value
+	field string // of the object around the current value
 	// resolve is nil where secret references are refused.
 	resolve func(secretref.Reference) string
 }
@@ -247,16 +247,24 @@ func (r *reader) object(n *yaml.Node, v reflect.Value) error {
 	})
 }
 
-func (r *reader) known(t reflect.Type) map[string][]int {
-	if r.fields[t] == nil {
-		r.fields[t] = map[string][]int{}
-		for _, f := range reflect.VisibleFields(t) {
-			if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" && name != "-" && f.IsExported() {
-				r.fields[t][name] = f.Index
-			}
+// knownFields has the answers of [reader.known], by type.
+var knownFields sync.Map
+
+// known returns the places of a struct's fields by their names in JSON. The caller must not change them.
+func (*reader) known(t reflect.Type) map[string][]int {
+	stored, _ := knownFields.Load(t)
+	fields, found := stored.(map[string][]int)
+	if found {
+		return fields
+	}
+	fields = map[string][]int{}
+	for _, f := range reflect.VisibleFields(t) {
+		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" && name != "-" && f.IsExported() {
+			fields[name] = f.Index
 		}
 	}
-	return r.fields[t]
+	knownFields.Store(t, fields)
+	return fields
 }
 
 // Write writes documents such that Read reads them.

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/yamljson"
@@ -16,15 +17,25 @@ import (
 
 // A path names one value of a monitor, such as http.contains or thresholds.latency_ms.warning.
 
+// fieldsByName has the fields of each struct that a path has met, by their names in JSON.
+var fieldsByName sync.Map
+
 // fieldOf returns a field without a type if there is none of that name.
 func fieldOf(t reflect.Type, name string) reflect.StructField {
-	for _, f := range reflect.VisibleFields(t) {
+	known, _ := fieldsByName.Load(t)
+	fields, found := known.(map[string]reflect.StructField)
+	if found {
+		return fields[name]
+	}
+	fields = map[string]reflect.StructField{}
+	for _, f := range slices.Backward(reflect.VisibleFields(t)) { // the first of a name wins
 		key, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		if key == name && key != "" {
-			return f
+		if key != "" {
+			fields[key] = f
 		}
 	}
-	return reflect.StructField{}
+	fieldsByName.Store(t, fields)
+	return fields[name]
 }
 
 // versionsOf returns the tags since of the fields on a path.

@@ -1,6 +1,7 @@
 package monitoring
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"maps"
 	"reflect"
@@ -111,7 +112,8 @@ func (m *Monitor) validateUses() error {
 	if len(m.Uses) > maxUses {
 		return invalidf("uses: has more than %d entries", maxUses)
 	}
-	size, work := len(m.common()), 0
+	common := m.common()
+	size, work, shared := len(common), 0, sha256.Sum256(common)
 	seen := map[futago.FacilityID]bool{}
 	for i, u := range m.Uses {
 		work += len(u.Values) * (size + int(resource.Size(&u.Values)))
@@ -127,7 +129,7 @@ func (m *Monitor) validateUses() error {
 			return invalidf("uses[%d].node: %q is used twice", i, u.Node)
 		}
 		seen[u.Node] = true
-		if err := m.validateUse(u); err != nil {
+		if err := validUses.check(digestUse(shared, u.Values), func() error { return m.validateUse(u) }); err != nil {
 			return fmt.Errorf("uses[%d].values: %w", i, err)
 		}
 		if err := m.validateOwnHTTP(u); err != nil {

@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"path"
@@ -17,6 +18,8 @@ type view struct {
 	order   []Target
 	names   map[string]map[string]bool // by class, read on demand
 	assumed []Target
+	// mention, if set, is a text that every referrer of interest contains.
+	mention []byte
 }
 
 func (c Catalog) view(writes ...record.Doc) *view {
@@ -114,7 +117,9 @@ func (v *view) eachReferrer(ctx context.Context, visit func(Kind, record.Doc) er
 		}
 		docs, err := v.docs(ctx, k)
 		for i := 0; err == nil && i < len(docs); i++ {
-			err = visit(k, docs[i])
+			if bytes.Contains(docs[i].Value, v.mention) {
+				err = visit(k, docs[i])
+			}
 		}
 		if err != nil {
 			return err
@@ -180,5 +185,9 @@ func (c Catalog) Users(ctx context.Context, k Kind, name string) ([]Link, error)
 	if err != nil {
 		return nil, err
 	}
-	return c.view().links(ctx, func(r Ref) (bool, error) { return slices.ContainsFunc(targets, r.Matches), nil })
+	v := c.view()
+	if k.Describe().Alias == ClassFacility && doc != nil { // no pattern names a node or scope, and only a built-in one is a default
+		v.mention = []byte(name)
+	}
+	return v.links(ctx, func(r Ref) (bool, error) { return slices.ContainsFunc(targets, r.Matches), nil })
 }

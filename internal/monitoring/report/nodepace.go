@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
@@ -14,7 +15,7 @@ func ownIntervals(m *monitoring.Monitor) (intervals map[futago.FacilityID]futago
 		if u.Values["every"] == "" {
 			continue
 		}
-		own, err := m.UsedBy(u.Node)
+		own, err := withInterval(m, u)
 		if err != nil { // then the node has no results
 			continue
 		}
@@ -24,6 +25,17 @@ func ownIntervals(m *monitoring.Monitor) (intervals map[futago.FacilityID]futago
 		intervals[u.Node] = paceOf(&own).Every
 	}
 	return intervals
+}
+
+// withInterval returns the monitor with a node's own interval. It spares applying the node's other values, which is slow.
+func withInterval(m *monitoring.Monitor, u monitoring.NodeUse) (monitoring.Monitor, error) {
+	every, err := time.ParseDuration(u.Values["every"])
+	if err != nil { // Futago reads further forms
+		return m.UsedBy(u.Node)
+	}
+	own := *m
+	own.Every, own.Uses = futago.Duration(every), nil
+	return own, nil
 }
 
 // on returns the versions as they applied to one node.

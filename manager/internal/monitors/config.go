@@ -113,14 +113,23 @@ type views struct {
 }
 
 func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
-	monitors := task.WatchObjects(safemode.Monitors, func(doc record.Doc) (*definition, error) {
+	var monitors *task.View[[]*definition]
+	previous := func(m *monitoring.Monitor) *definition {
+		list := monitors.Last()
+		i, found := slices.BinarySearchFunc(list, m.Name, func(d *definition, name string) int { return cmp.Compare(d.Name, name) })
+		if !found {
+			return nil
+		}
+		return list[i]
+	}
+	monitors = task.WatchObjects(safemode.Monitors, func(doc record.Doc) (*definition, error) {
 		var m monitoring.Monitor
 		if err := json.Unmarshal(doc.Value, &m); err != nil {
 			return nil, err
 		}
 		revision, ofUses := sharedRevision(m), useRevisions(&m)
 		d := &definition{Policy: monitoring.NewPolicy(&m), revision: revision, err: resource.Open(&m, keys), object: safemode.Of(safemode.Monitors, doc)}
-		return d.withUses(ofUses), nil
+		return d.withUses(ofUses, previous(&m)), nil
 	}, suspended)
 	calendars, devices := task.WatchCalendars(), watchDeviceData(names)
 	credentials := task.WatchAll(record.Class[*monitoring.Credential](monitoring.Credentials.Class))

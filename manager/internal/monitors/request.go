@@ -167,7 +167,7 @@ func (e *Engine) Test(ctx context.Context, m *monitoring.Monitor) ([]monitoring.
 	mayRest := purpose == signin.Test && m.SQL != nil
 	m.Timeout = futago.Duration(min(m.TimeLimit(), testCheckLimit))
 	d, list := &definition{Policy: monitoring.NewPolicy(m)}, make([]monitoring.Status, len(nodes))
-	d = d.withUses(nil)
+	d = d.withUses(nil, nil)
 	var running sync.WaitGroup
 	for i, n := range nodes {
 		running.Go(func() {

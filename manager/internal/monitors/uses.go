@@ -1,22 +1,30 @@
 package monitors
 
 import (
+	"reflect"
+
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 )
 
 // withUses compiles the definitions of the nodes that have settings of their own. revisions are from useRevisions.
-func (d *definition) withUses(revisions map[futago.FacilityID]string) *definition {
+// It takes those that have not changed from the monitor's previous definition, which may be nil.
+func (d *definition) withUses(revisions map[futago.FacilityID]string, previous *definition) *definition {
+	var compiled map[futago.FacilityID]*definition
+	if previous != nil && reflect.DeepEqual(previous.From, d.From) {
+		compiled = previous.ofNodes
+	}
 	for _, u := range d.Uses {
 		if !u.HasSettings() || d.err != nil {
 			continue
 		}
 		own := &definition{Policy: d.Policy, revision: d.revision + revisions[u.Node], object: d.object}
-		m, err := d.UsedBy(u.Node)
-		own.err = err
-		if err == nil {
-			m.SetUse(monitoring.NodeUse{Node: u.Node, Paused: u.Paused})
-			own.Policy = monitoring.NewPolicy(&m)
+		old := compiled[u.Node]
+		isSame := old != nil && old.err == nil && old.revision == own.revision && old.UseOf(u.Node).Paused == u.Paused
+		if isSame {
+			own.Policy = old.Policy
+		} else {
+			own.compile(u)
 		}
 		if d.ofNodes == nil {
 			d.ofNodes = map[futago.FacilityID]*definition{}
@@ -24,6 +32,16 @@ func (d *definition) withUses(revisions map[futago.FacilityID]string) *definitio
 		d.ofNodes[u.Node] = own
 	}
 	return d
+}
+
+// compile replaces the shared policy with that of one node.
+func (d *definition) compile(u monitoring.NodeUse) {
+	m, err := d.UsedBy(u.Node)
+	d.err = err
+	if err == nil {
+		m.SetUse(monitoring.NodeUse{Node: u.Node, Paused: u.Paused})
+		d.Policy = monitoring.NewPolicy(&m)
+	}
 }
 
 // useRevisions returns those of the nodes' own settings. The monitor's secrets must still be sealed.
