@@ -126,6 +126,7 @@ func (db *DB) current(ctx context.Context, f func()) error {
 
 // State returns the head's figures and the blocks, which the caller must not change.
 func (db *DB) State(ctx context.Context) (h Head, blocks []samples.Block, err error) {
+	db.index.follow(ctx, db.Reader) // the leader asks before each entry of samples
 	err = db.current(ctx, func() { h, blocks = db.head, db.blocks })
 	return h, blocks, err
 }

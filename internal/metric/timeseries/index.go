@@ -78,18 +78,35 @@ func (x *labelIndex) use(ctx context.Context, r samples.Reader, f func(complete 
 		return err
 	}
 	defer x.lock.Release(1)
-	if !x.catchingUp {
-		more, err := x.extend(ctx, r)
-		if err != nil {
-			return err
-		}
-		x.catchingUp = more
-		if more {
-			go x.catchUp(context.WithoutCancel(ctx), r)
-		}
+	if err := x.update(ctx, r); err != nil {
+		return err
 	}
 	f(!x.catchingUp)
 	return nil
+}
+
+// follow has an index that is in use take new series as they are stored, so that a query does not meet them all at once.
+func (x *labelIndex) follow(ctx context.Context, r samples.Reader) {
+	if !x.lock.TryAcquire(1) {
+		return
+	}
+	defer x.lock.Release(1)
+	if x.labels != nil {
+		_ = x.update(ctx, r) // the next query meets the error again
+	}
+}
+
+// update adds some missing series, and has the background add the others. The caller holds the lock.
+func (x *labelIndex) update(ctx context.Context, r samples.Reader) error {
+	if x.catchingUp {
+		return nil
+	}
+	more, err := x.extend(ctx, r)
+	x.catchingUp = more
+	if more {
+		go x.catchUp(context.WithoutCancel(ctx), r)
+	}
+	return err
 }
 
 // catchUp ends when the index is complete, or at an error such as that of a closed store.
@@ -221,7 +238,7 @@ func (sel selector) byNode() bool { return sel.filter.Node != "" || sel.filter.N
 func (db *DB) eachCandidate(ctx context.Context, sel selector, visit visitor) error {
 	beyondName := func(m matcher) bool { return m.narrows() && (m.Name != labelName || sel.filter.Name == "") }
 	if sel.byNode() || !slices.ContainsFunc(sel.matchers, beyondName) {
-		return db.Series(ctx, sel.filter, parsing(visit))
+		return db.eachByFilter(ctx, sel.filter, visit)
 	}
 	var ids []uint32
 	var narrowed bool

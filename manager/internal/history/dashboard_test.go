@@ -40,6 +40,7 @@ func BenchmarkDashboard(b *testing.B) {
 		for _, q := range []struct{ name, path, query string }{
 			{"one series", graph, `m40{instance="t7"}`},
 			{"one host", instant, `{instance="t7"}`},
+			{"rule", instant, `rate(m40[5m]) > 0`},
 			{"by host", instant, `avg by (instance) (rate(cpu{job="t",mode="0"}[5m]))`},
 			{"by mode", graph, `sum by (mode) (rate(cpu{job="t"}[5m]))`},
 			{"label values", fmt.Sprintf("/label/instance/values?start=%d&end=%d&match[]=", epoch.Unix(), r.Clock.Unix()), `{job="t"}`},

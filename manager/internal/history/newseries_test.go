@@ -34,3 +34,17 @@ func BenchmarkNewSeries(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 	r.expect(`count({job="node"})`, float64(len(list)))
 }
+
+func TestRepeatedQueryFindsNewSeries(t *testing.T) {
+	r := newRig(t)
+	for i := range 3 {
+		r.add(labelled("x", fmt.Sprintf(`pod="%d"`, i), r.Clock, 1), labelled("y", fmt.Sprintf(`pod="%d"`, i), r.Clock, 1))
+		r.expect(`count(x)`, float64(i+1))
+		r.expect(`count(x)`, float64(i+1))
+	}
+	r.Clock = r.Clock.Add(72 * time.Hour)
+	r.add(labelled("x", `pod="2"`, r.Clock, 1))
+	r.expect(`count(x)`, 1)
+	r.add(labelled("x", `pod="0"`, r.Clock, 1)) // an old series returns
+	r.expect(`count(x)`, 2)
+}
