@@ -1532,7 +1532,7 @@ components:
       additionalProperties: false
       properties:
         after:
-          description: How long the alert must have been open and unacknowledged.
+          description: Counted from the route's first message.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -2562,6 +2562,9 @@ components:
             type: string
           description: "An empty slot: a failure only if the part was there before."
           type: object
+        battery_test:
+          description: The value that says that a UPS tests its battery. Its events of running on battery then notify nobody.
+          type: string
         critical:
           additionalProperties:
             type: string
