@@ -180,7 +180,7 @@ func TestFailoverWhileWritingBlocks(t *testing.T) {
 func TestRecorder(t *testing.T) {
 	r := newRig(t)
 	term, end := context.WithCancel(t.Context())
-	rec := NewRecorder(term, task.Env{Log: slog.New(slog.DiscardHandler), Now: r.Now}, nil, r.counter)
+	rec := NewRecorder(term, task.Env{Log: slog.New(slog.DiscardHandler), Now: r.Now}, &stallLog{rig: r}, r.counter)
 	rec.Add(sample("n1", "", r.Clock, 1))
 	r.intercept = func(entry.WriteSamples) error { return errors.New("no quorum") }
 	if rec.flush(t.Context(), r.appender) == nil {
