@@ -70,7 +70,7 @@ func (s service) addTrigger(ctx context.Context, add *batch.Addition, added *bat
 	if t == nil {
 		return nil
 	}
-	w, err := s.surroundings(ctx)
+	w, err := s.surroundingsOf(ctx, nil)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,8 @@ import (
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/site/kinds"
 )
 
 // checkSkipping refuses if_busy: skip for a unit that needs each of its due times.
@@ -32,7 +34,7 @@ func (s service) overlapWarnings(ctx context.Context, w *surroundings, set []fut
 	if err != nil {
 		return nil, err
 	}
-	stored, err := ses.store.Triggers(ctx)
+	stored, err := kinds.TriggersOf(ctx, ses.store.Records(private.Key{}), w.units)
 	isSet := func(t futago.Trigger) bool {
 		return slices.ContainsFunc(set, func(other futago.Trigger) bool { return other.Name == t.Name })
 	}

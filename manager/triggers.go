@@ -31,7 +31,21 @@ type surroundings struct {
 	nodes       *repository.Index
 }
 
+// surroundings returns those of all triggers.
 func (s service) surroundings(ctx context.Context) (w surroundings, err error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return w, err
+	}
+	if w, err = s.surroundingsOf(ctx, nil); err != nil {
+		return w, err
+	}
+	w.units, err = ses.store.JobUnits(ctx)
+	return w, err
+}
+
+// surroundingsOf returns surroundings that have only the units of some triggers.
+func (s service) surroundingsOf(ctx context.Context, set []futago.Trigger) (w surroundings, err error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return w, err
@@ -39,8 +53,18 @@ func (s service) surroundings(ctx context.Context) (w surroundings, err error) {
 	if w.nodes, err = ses.repository(ctx); err != nil {
 		return w, err
 	}
-	if w.units, err = ses.store.JobUnits(ctx); err != nil {
-		return w, err
+	seen := map[futago.JobID]bool{}
+	for _, t := range set {
+		if seen[t.Start.Unit] {
+			continue
+		}
+		seen[t.Start.Unit] = true
+		u, err := ses.store.JobUnit(ctx, t.Start.Unit)
+		if err == nil {
+			w.units = append(w.units, u)
+		} else if futago.CodeOf(err) != futago.CodeNotFound {
+			return w, err
+		}
 	}
 	list, err := ses.store.Calendars(ctx)
 	if err != nil {
@@ -156,7 +180,11 @@ func (s service) scheduleDoubts(ctx context.Context, units []futago.JobUnit) (li
 	if err != nil {
 		return nil, err
 	}
-	all, errTriggers := ses.store.Triggers(ctx)
+	records := ses.store.Records(private.Key{})
+	all, errTriggers := kinds.TriggersOf(ctx, records, units)
+	if len(all) == 0 {
+		return nil, errTriggers
+	}
 	definitions, errCalendars := ses.store.Calendars(ctx)
 	states, errStates := ses.store.TriggerStates(ctx)
 	calendars, err := calendar.Compile(definitions)
@@ -205,7 +233,7 @@ func (s service) SetTriggers(ctx context.Context, a httpapi.Actor, list []futago
 		if err := checkPatterns(ctx, s, kinds.Triggers, list, func(t *futago.Trigger) string { return t.Name }); err != nil {
 			return nil, err
 		}
-		w, err := s.surroundings(ctx)
+		w, err := s.surroundingsOf(ctx, list)
 		sealed, names := slices.Clone(list), secretNamesOf(w.units)
 		for i := 0; err == nil && i < len(list); i++ {
 			if err = s.prepareTrigger(ctx, &w, names, &sealed[i]); err != nil {

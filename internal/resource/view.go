@@ -32,14 +32,19 @@ func (c Catalog) view(writes ...record.Doc) *view {
 }
 
 // docs returns the objects of a kind, the written ones first.
-func (v *view) docs(ctx context.Context, k Kind) (all []record.Doc, _ error) {
+func (v *view) docs(ctx context.Context, k Kind) ([]record.Doc, error) {
+	return v.docsWithin(ctx, k, record.Range{})
+}
+
+// docsWithin is [view.docs] with a range that says what a reader may leave out.
+func (v *view) docsWithin(ctx context.Context, k Kind, within record.Range) (all []record.Doc, _ error) {
 	info := k.Describe()
 	for _, t := range v.order {
 		if doc := v.writes[t]; doc != nil && info.Stores(t.Class, t.Name) {
 			all = append(all, record.Doc{Class: t.Class, Name: t.Name, Value: doc})
 		}
 	}
-	stored, err := v.Reader.Scan(ctx, info.Class, record.Range{})
+	stored, err := v.Reader.Scan(ctx, info.Class, within)
 	return append(all, slices.DeleteFunc(stored, func(d record.Doc) bool {
 		_, written := v.writes[Target{d.Class, d.Name}]
 		return written || !info.Stores(d.Class, d.Name)
@@ -57,7 +62,7 @@ func (v *view) namesOf(ctx context.Context, class string) (map[string]bool, erro
 		if info.Class != class && info.Alias != class {
 			continue
 		}
-		docs, err := v.docs(ctx, k)
+		docs, err := v.docsWithin(ctx, k, record.Range{OnlyNames: info.Class == class})
 		if err != nil {
 			return nil, err
 		}
@@ -115,7 +120,7 @@ func (v *view) eachReferrer(ctx context.Context, visit func(Kind, record.Doc) er
 		if !k.JSON().refers() {
 			continue
 		}
-		docs, err := v.docs(ctx, k)
+		docs, err := v.docsWithin(ctx, k, record.Range{Containing: string(v.mention)})
 		for i := 0; err == nil && i < len(docs); i++ {
 			if bytes.Contains(docs[i].Value, v.mention) {
 				err = visit(k, docs[i])

@@ -143,3 +143,12 @@ func checkRevision[T any](old, next *T, revision func(*T) uint64) error {
 	return futago.Errorf(futago.CodeConflict, "it is at revision %d, and the change was made from revision %d", stored, revision(next)).
 		WithAction("read it again and repeat the change, or leave the revision out to replace what is there")
 }
+
+// TriggersOf returns the stored triggers that start one of some units, and perhaps others.
+func TriggersOf(ctx context.Context, r record.Reader, units []futago.JobUnit) ([]futago.Trigger, error) {
+	var within record.Range
+	if len(units) == 1 {
+		within.Containing = `"` + string(units[0].ID) + `"`
+	}
+	return Triggers.Records().Scan(ctx, r, within)
+}

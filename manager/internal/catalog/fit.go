@@ -17,7 +17,7 @@ import (
 // Unfit returns the enabled triggers that cannot start their unit, for example because it asks
 // for a variable that they do not give. With units, it checks only against these.
 func Unfit(ctx context.Context, r record.Reader, units ...futago.JobUnit) (links []resource.Link, _ error) {
-	all, errTriggers := kinds.Triggers.All(ctx, r)
+	all, errTriggers := kinds.TriggersOf(ctx, r, units)
 	stored, errCalendars := kinds.Calendars.All(ctx, r)
 	calendars, err := calendar.Compile(stored)
 	if err := cmp.Or(errTriggers, errCalendars, err); err != nil {

@@ -23,7 +23,7 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 	for i, doc := range c.Set {
 		_ = json.Unmarshal(doc, &list[i]) // planning reports an invalid one
 	}
-	s, err := readSite(ctx, e.Replica.Records(), e.Replica.Machine.Index(private.Key{}), e.version())
+	s, err := viewSite(ctx, e.Replica.Records(), e.Replica.Machine.Index(private.Key{}), e.version())
 	if err != nil {
 		return w, err
 	}

@@ -1,18 +1,15 @@
 package catalog
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"sync/atomic"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
 )
@@ -30,12 +27,26 @@ type templateSite struct {
 func (e Editor) version() clusterversion.Version { return e.Replica.Machine.Version(private.Key{}) }
 
 // readSite reads the templates with their monitors and dependencies. Secrets are masked.
-func readSite(ctx context.Context, r record.Reader, x *repository.Index, v clusterversion.Version) (s templateSite, err error) {
+func readSite(ctx context.Context, r record.Reader, x *repository.Index, v clusterversion.Version) (templateSite, error) {
+	return readSiteWith(ctx, r, x, v, decodeMonitor)
+}
+
+// viewSite is [readSite] for a caller that changes nothing inside a monitor, and so can share it with others.
+func viewSite(ctx context.Context, r record.Reader, x *repository.Index, v clusterversion.Version) (templateSite, error) {
+	reading := newSharedReading()
+	s, err := readSiteWith(ctx, r, x, v, reading.decode)
+	if err == nil {
+		reading.publish()
+	}
+	return s, err
+}
+
+func readSiteWith(ctx context.Context, r record.Reader, x *repository.Index, v clusterversion.Version, decode monitorDecoder) (s templateSite, err error) {
 	if s.library, err = readLibrary(ctx, r, v); err != nil {
 		return s, err
 	}
 	s.Index = x
-	if s.Monitors, err = readMonitors(ctx, r, s.library.Recorded); err != nil {
+	if s.Monitors, err = readMonitors(ctx, r, s.library.Recorded, decode); err != nil {
 		return s, err
 	}
 	if s.Dependencies, err = alert.Dependencies.All(ctx, r); err != nil {
@@ -66,27 +77,6 @@ func readLibrary(ctx context.Context, r record.Reader, v clusterversion.Version)
 	return l, err
 }
 
-// readMonitors returns all monitors. Where origins are recorded, it spares decoding the site's own,
-// which then have only their names.
-func readMonitors(ctx context.Context, r record.Reader, recorded bool) ([]monitoring.Monitor, error) {
-	docs, err := r.Scan(ctx, monitoring.Monitors.Class, record.Range{})
-	if err != nil {
-		return nil, err
-	}
-	list := make([]monitoring.Monitor, len(docs))
-	for i, d := range docs {
-		list[i].Name = d.Name
-		if recorded && !bytes.Contains(d.Value, []byte(`"from":{`)) {
-			continue
-		}
-		if err := json.Unmarshal(d.Value, &list[i]); err != nil {
-			return nil, err
-		}
-		resource.Mask(&list[i])
-	}
-	return list, nil
-}
-
 // Owners surveys the templates and their nodes, and keeps the survey until the configuration changes.
 // The zero value is ready for use.
 type Owners struct{ last atomic.Pointer[ownersAt] }
@@ -108,7 +98,7 @@ func (o *Owners) Survey(ctx context.Context, r *task.Replica) (none templates.Su
 	if last != nil && last.index == x && last.step == b.Step && last.version == version {
 		return last.Survey, nil
 	}
-	s, err := readSite(ctx, r.Records(), x, version)
+	s, err := viewSite(ctx, r.Records(), x, version)
 	if err != nil {
 		return none, err
 	}

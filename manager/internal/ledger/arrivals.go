@@ -126,8 +126,15 @@ func (l Ledger) Waiting(ctx context.Context) ([]work.Record, error) {
 }
 
 // waitingArrivals lists the waiting arrivals. Those of a disabled trigger start only by hand.
-func (l Ledger) waitingArrivals(ctx context.Context, triggers []futago.Trigger, unit futago.JobID) (list []work.UnfinishedWork, _ error) {
+func (l Ledger) waitingArrivals(ctx context.Context, stored func() ([]futago.Trigger, error), unit futago.JobID) (list []work.UnfinishedWork, _ error) {
 	waiting, errWaiting := l.Waiting(ctx)
+	if len(waiting) == 0 {
+		return nil, errWaiting
+	}
+	triggers, err := stored()
+	if err != nil {
+		return nil, err
+	}
 	waivers, errWaivers := work.Waivers.Scan(ctx, l.Records(), record.Range{})
 	for i := range waiting {
 		r := &waiting[i]

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/owed"
@@ -17,16 +18,17 @@ func (l Ledger) List(ctx context.Context, unit futago.JobID) (list []work.Unfini
 	if err != nil {
 		return nil, err
 	}
-	triggers, err := l.Store.Triggers(ctx)
-	if err != nil {
-		return nil, err
-	}
+	triggers := sync.OnceValues(func() ([]futago.Trigger, error) { return l.Store.Triggers(ctx) })
 	for _, e := range entries {
 		if err := l.oweNew(ctx, e.Record); err != nil {
 			return nil, err
 		}
 		w := e.Listed(len(e.Open) > 0)
-		file, err := l.seenByAny(ctx, triggers, e.Record)
+		stored, err := triggers()
+		if err != nil {
+			return nil, err
+		}
+		file, err := l.seenByAny(ctx, stored, e.Record)
 		if err != nil {
 			return nil, err
 		}
