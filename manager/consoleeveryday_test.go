@@ -311,6 +311,8 @@ func (o operator) useLists() {
 		o.Click("#explore > button", "")
 		o.Until(`[...new Set([...document.querySelectorAll(".series td:first-child a")].map(e => e.textContent.trim()))].sort().join() === "db1,db3,db4"`)
 	})
+	o.Open(o.base + "/explore?on=n1,n3,n4,n5,n6,n7,n8,n9,n10,n11,db1") // more selectors than one request takes
+	o.Until(`document.querySelector("#explore [name=metric]").options.length > 0`)
 	o.task("dismiss an explanation", 1, func() {
 		o.Click("[data-term] button", "")
 		o.Open(o.base + "/")

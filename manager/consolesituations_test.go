@@ -47,8 +47,8 @@ func TestConsoleSituations(t *testing.T) {
 	c.agreesOn("nodes/sw1", nil)
 	c.agreesOn("monitors/disk", []string{"silenced", "partly silenced"}, "/monitors", "/monitors/disk")
 	r.do(200, "PATCH", "monitors/memory", `{"disabled":true}`)
-	c.agreesOn("monitors/memory", []string{"paused", "partly silenced"}, "/monitors", "/monitors/memory")
-	c.agreesOn("nodes/n2", []string{"unmanaged"}, "/nodes?search=n2", "/nodes/n2")
+	c.agreesOn("monitors/memory", []string{"paused", "partly silenced"}, "/monitors", "/monitors?search=paused", "/monitors/memory")
+	c.agreesOn("nodes/n2", []string{"unmanaged"}, "/nodes?search=n2", "/nodes?search=unmanaged", "/nodes/n2")
 	r.stores("nodes/db1", plain)
 
 	limited := r.withRole("databases", `"permissions":{"nodes":"read"},"scopes":["DB"]`)
@@ -62,13 +62,13 @@ func TestConsoleSituations(t *testing.T) {
 	r.do(204, "PUT", "triggers/nightly", `{"name":"nightly","disabled":true,"start":{"unit":"tidy"},"schedule":{"cron":"0 2 * * *"}}`)
 	silence("jobs", `"units":["tidy"]`)
 	session := r.start("tidy")
-	c.agreesOn("jobs/tidy", []string{"waiting", "paused", "silenced"}, "/jobs", "/jobs/tidy")
+	c.agreesOn("jobs/tidy", []string{"waiting", "paused", "silenced"}, "/jobs", "/jobs?search=waiting", "/jobs/tidy")
 	c.agreesOn("triggers/nightly", []string{"paused", "silenced"}, "/schedule", "/jobs/tidy", "/schedule/edit?name=nightly", "/config?kind=triggers")
 
 	r.do(200, "PUT", "channels/chat", `{"name":"chat","webhook":{"url":"http://127.0.0.1:9/"}}`)
 	r.do(200, "PUT", "routes/all", `{"name":"all","channels":["chat"],"group_wait":"0s"}`)
 	open := c.checkLatestValue()
-	c.agreesOn("channels/chat", []string{"failing"}, "/config?kind=channels&name=chat", "/config?kind=channels")
+	c.agreesOn("channels/chat", []string{"failing"}, "/config?kind=channels&name=chat", "/config?kind=channels", "/config?kind=channels&search=failing")
 	c.See("#objects .cause", "refused")
 
 	for _, page := range []string{"/", "/nodes", "/nodes/db1", "/monitors", "/jobs"} {

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/site/situation"
 	"github.com/futago/futago/internal/site/subject"
 )
 
@@ -55,6 +56,7 @@ func (c *console) monitorsPage(w http.ResponseWriter, r *http.Request, who Calle
 		{Key: "every_seconds", Title: "Interval", Class: "n", Number: func(m monitorEntry) float64 { return m.Interval().Seconds() }},
 		{Key: "description", Title: "Description", Translated: true, Class: "wide-only", Text: func(m monitorEntry) string { return m.Description }},
 		{Title: "Availability, 30 days"},
+		situationColumn(c, r, situation.Monitors, func(m monitorEntry) string { return m.Name }),
 	}
 	for _, p := range worstFirst {
 		columns = append(columns, column[monitorEntry]{Key: string(p), Number: func(m monitorEntry) float64 { return float64(m.Counts[p]) }})

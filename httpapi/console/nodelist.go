@@ -144,7 +144,8 @@ func (c *console) nodesPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	b.Own, b.BuiltIn = scopesOf(x, id)
 	rows, err := c.nodeRows(r, x, b)
 	b.Own, b.OfTemplates = c.splitScopes(r.Context(), b.Own)
-	b.Table, b.Problem = newTable(r, rows, "-state", nodeColumns()...), shownError(err)
+	badges := situationColumn(c, r, situation.Nodes, func(n *nodeRow) string { return string(n.ID) })
+	b.Table, b.Problem = newTable(r, rows, "-state", append(nodeColumns(), badges)...), shownError(err)
 	if wantsExport(r) {
 		if err != nil { // empty cells would look like nodes without monitors
 			return err

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/site/kinds/forms"
+	"github.com/futago/futago/internal/site/situation"
 	"github.com/futago/futago/internal/text/lazy"
 )
 
@@ -164,6 +165,7 @@ func (c *console) objectListOf(r *http.Request, d formData) (*objectList, error)
 		}
 		columns = append(columns, counts...)
 	}
+	columns = append(columns, situationColumn(c, r, situation.Kind(d.Plural), func(o listedObject) string { return o.field(d.Key) }))
 	l.table, l.Empty = newTable(r, rows, d.Key, append(columns, fieldColumns(d, rows)...)...), len(rows) == 0
 	return l, nil
 }

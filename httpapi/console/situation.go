@@ -128,6 +128,28 @@ func (p page) OwnSituation(kind, name string) situationView {
 	return p.situationOf(situation.Kind(kind), name, true)
 }
 
+// situationColumn lets a table's filter find the words of its rows' badges.
+func situationColumn[T any](c *console, r *http.Request, kind situation.Kind, name func(T) string) column[T] {
+	words := func(T) string { return "" }
+	all := c.situationsFor(r)
+	if all != nil && all.sites[kind] != nil {
+		words = func(row T) string { return badgeWords(all.sites[kind], name(row)) }
+	}
+	return column[T]{Text: words, Translated: true, NotExported: true}
+}
+
+func badgeWords(read func() (*situation.Site, error), name string) string {
+	site, err := read()
+	if err != nil {
+		return "situation unknown"
+	}
+	var words []string
+	for _, c := range site.Of(name) {
+		words = append(words, conditionView{Condition: c}.Word())
+	}
+	return strings.Join(words, ", ")
+}
+
 type silenceNotice struct {
 	situation.Notice
 	Shown conditionView

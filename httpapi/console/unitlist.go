@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/site/situation"
 )
 
 // shownSessions is how many of a unit's latest sessions are compared.
@@ -140,6 +141,7 @@ func (c *console) unitsPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		column[*unitRow]{Title: "Last 20 sessions"},
 		timeColumn(r, "next_start", "Next start", -1, (*unitRow).Next),
 		column[*unitRow]{Title: "Triggers"},
+		situationColumn(c, r, situation.Jobs, func(u *unitRow) string { return string(u.ID) }),
 		column[*unitRow]{Key: "jobs", Title: "Jobs", Class: "n", Number: func(u *unitRow) float64 { return float64(u.Jobs) }})
 	if wantsCSV(r) {
 		return t.writeCSV(w, "units")

@@ -1,10 +1,20 @@
 "use strict";
+// reportingCommand returns a command in a form after which the shell always goes on to report its status.
+function reportingCommand(command, inCrontab) {
+  const isPlain = /^[\w ./=:,+@-]*$/.test(command) && !/^(exec|exit)\b/.test(command),
+    enclosed = isPlain ? command : `"\${SHELL:-sh}" -c '${command.replaceAll("'", "'\\''")}'`;
+  // cron ends a command at a percent sign without a backslash.
+  return inCrontab ? enclosed.replace(/\\?%/g, "\\%") : enclosed;
+}
+
 // crontabLine returns the element with the line that reports a job's result, from the reply that has created its URL.
 function crontabLine({ urls, path }, schedule, command) {
   const { h } = ui,
     request = (url) => `curl -fsS --retry 5 --cacert /etc/futago-ca.crt -o /dev/null ${url}/$s`;
   const requests = (urls?.length ? urls : [location.origin + path]).map(request).join(" || "),
-    line = [schedule, `${command || "COMMAND"}; s=$?; ${requests}`].filter(Boolean).join(" "),
+    line = [schedule, `${reportingCommand(command || "COMMAND", Boolean(schedule))}; s=$?; ${requests}`]
+      .filter(Boolean)
+      .join(" "),
     copy = h("button", { type: "button", className: "quiet small" }, ui.icon("copy"), t("Copy"));
   copy.dataset.copy = "call-line";
   return h(

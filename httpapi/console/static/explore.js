@@ -72,16 +72,23 @@
       f.metric.replaceChildren(...names.map((name) => new Option(name, name, false, name === chosen)));
   if (asked) offer([asked], asked);
   if (asked || promQL) apply();
-  // The list has the metrics of the chosen node or scope, those of its exporters too.
+  // metricNames returns the metrics of the chosen nodes and scopes, those of their exporters too.
+  async function metricNames() {
+    const selectorsPerRequest = 20,
+      left = matchers(),
+      names = [];
+    do {
+      const only = new URLSearchParams(left.splice(0, selectorsPerRequest).map((m) => ["match[]", m]));
+      const { reply } = await ui.api("GET", `/prometheus/api/v1/label/__name__/values?${only}`);
+      names.push(...(reply.data ?? []));
+    } while (left.length > 0);
+    return names.sort();
+  }
   async function list(chosen) {
-    const only = new URLSearchParams(matchers().map((m) => ["match[]", m]));
-    const names = await ui.api("GET", `/prometheus/api/v1/label/__name__/values?${only}`).then(
-      ({ reply }) => reply.data ?? [],
-      async (e) => {
-        ui.toast(await errorText(e.message), "bad");
-        return [];
-      },
-    );
+    const names = await metricNames().catch(async (e) => {
+      ui.toast(await errorText(e.message), "bad");
+      return [];
+    });
     offer(
       [...new Set([...names, chosen])].filter(Boolean),
       chosen || ["disk_used_percent", "http_latency_ms", "ping_latency_ms"].find((name) => names.includes(name)),
