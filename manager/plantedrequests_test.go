@@ -25,6 +25,7 @@ import (
 // plantedRequests has a line for each request that takes a secret, besides those that store a kind:
 // its status, method, path and body. $S and $ECHO are as in planted.
 const plantedRequests = `201 POST runs {"nodes":["n1"],"command":"echo $DB_PASSWORD; echo $DSN >&2","env":{"DB_PASSWORD":"$S","DSN":"postgres://u:$S@db/shop"}}
+200 POST job-additions {"name":"added","on":"n1","command":"echo $DB_PASSWORD","cron":"0 3 1 1 *","env":{"DB_PASSWORD":"$S"}}
 201 POST sessions {"unit":"asks","variables":{"V":"$S"}}
 422 POST work/asks/operate {"verb":"retry","variables":{"V":"$S"}}
 200 POST business-days {"unit":"daily","day":"2020-01-06","variables":{"V":"$S"}}
