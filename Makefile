@@ -158,6 +158,10 @@ bench-reads: deps optimised $(BASELINE) ## bench: every page of an old site, and
 	go test ./manager/internal/history -run '^$$' -bench NewSeries -benchtime 1x
 	go test ./manager/internal/history -run '^$$' -bench Dashboard -benchtime 41x
 
+.PHONY: bench-writes
+bench-writes: ## bench: single writes and apply while a site grows tenfold at a time: NODES=500
+	$(GO) test ./manager -run '^$$' -bench 'Writes$$' -benchtime 1x -timeout 0 -write-nodes $(or $(NODES),500)
+
 .PHONY: cross test-sim
 cross: ## check: go vet for the Windows agent, and a type check for arm64
 	$(COMPILE) integration/cross.sh
