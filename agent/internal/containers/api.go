@@ -117,8 +117,11 @@ func (a api) list(ctx context.Context) (all []listed, p product, _ error) {
 // container has the fields that are needed, and so neither the command nor the environment.
 type container struct {
 	RestartCount int
-	HostConfig   struct{ AutoRemove bool }
-	State        struct {
+	HostConfig   struct {
+		AutoRemove    bool
+		RestartPolicy struct{ Name string }
+	}
+	State struct {
 		Status                string
 		OOMKilled             bool
 		ExitCode              int
@@ -127,6 +130,12 @@ type container struct {
 		Health                struct{ Status string }
 		StoppedByUser         bool // only in Podman's own API, from 4.9
 	}
+}
+
+// hasRestartPolicy reports whether its owner has declared that it should keep running.
+func (c *container) hasRestartPolicy() bool {
+	name := c.HostConfig.RestartPolicy.Name
+	return name != "" && name != "no"
 }
 
 func (a api) inspect(ctx context.Context, id string) (container, error) {

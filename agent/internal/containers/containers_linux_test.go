@@ -223,6 +223,8 @@ func TestExits(t *testing.T) {
 		"crash in Podman":           {code: 2, product: podman4, events: "die cleanup", want: failed},
 		"stop in Podman 4.3":        {code: 2, product: podman4, events: "die cleanup cleanup"},
 		"removal in Podman":         {code: 137, product: podman4, events: "die remove"},
+		"cleanup before a removal":  {code: 137, product: podman4, events: "die cleanup remove"},
+		"removal after a crash":     {code: 2, product: podman4, events: "die cleanup remove", want: failed},
 		"missed stop in Podman 4.9": {code: 2, product: "Libpod/4.9.4 (linux)", byUser: true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -317,6 +319,48 @@ func TestJobsStayQuiet(t *testing.T) {
 	r.after(time.Minute, "")
 	if left := r.watch.engine(r.socket).Services; len(left) > 0 {
 		t.Errorf("the watch remembers %v", left)
+	}
+}
+
+// A restart policy declares a service, however young it is.
+func TestNewContainerWithARestartPolicy(t *testing.T) {
+	for name, c := range map[string]struct {
+		policy string
+		code   int
+		events string
+		want   string
+	}{
+		"gives up":  {"on-failure", 2, "die", failed},
+		"succeeds":  {"on-failure", 0, "die", ""},
+		"stopped":   {"always", 2, "kill die stop", ""},
+		"no policy": {"no", 2, "die", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRuntime(t)
+			r.run()
+			r.app.HostConfig.RestartPolicy.Name = c.policy
+			r.wait(time.Second)
+			r.exit(c.code, strings.Fields(c.events)...)
+			r.after(time.Minute, c.want)
+		})
+	}
+}
+
+func TestRenameOfAnUnhealthyContainer(t *testing.T) {
+	r := newService(t)
+	r.app.container.State.Health.Status = "unhealthy"
+	r.after(time.Minute, "critical .*")
+	r.app.Names = []string{"/other"}
+	r.check()
+	r.wait(time.Minute)
+	var failing []string
+	for _, item := range r.check() {
+		if item.Outcome == monitoring.Failed {
+			failing = append(failing, item.Key)
+		}
+	}
+	if !slices.Equal(failing, []string{"other"}) {
+		t.Errorf("these have failed: %q", failing)
 	}
 }
 

@@ -37,6 +37,8 @@ type run struct {
 	Stopped bool `json:"stopped,omitempty"`
 	// Interrupted says that Docker has exited while it ran.
 	Interrupted bool `json:"interrupted,omitempty"`
+	// Abandoned says that a check has found it down although it has a restart policy.
+	Abandoned bool `json:"abandoned,omitempty"`
 	// Kept says that a check has found that the container does not remove itself.
 	Kept     bool `json:"kept,omitempty"`
 	Cleanups int  `json:"cleanups,omitempty"`
@@ -118,7 +120,9 @@ func (r *run) applyRemoval(p product, removed time.Time) {
 		r.Stopped = r.Stopped || r.Ended.Sub(r.Signalled) < eventLag
 	case r.Code == exitTerminated, r.Kept && r.Cleanups == 0:
 		r.Stopped = true
-	case r.Code == exitKilled && !r.Kept:
+	case r.Code == exitKilled && r.Kept: // the cleanup after podman rm -f can come first
+		r.Stopped = r.Stopped || r.OutOfMemory.IsZero()
+	case r.Code == exitKilled:
 		r.Witnessed = false // with --rm, Podman has the same events for podman rm -f and for a kill
 	}
 }

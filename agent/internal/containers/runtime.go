@@ -27,9 +27,14 @@ func resolved(socket string) string {
 	return path
 }
 
+// isDockers reports whether the real path of Docker's socket exists, and is not Podman's.
+func isDockers(path string) bool {
+	return path != "" && filepath.Base(path) != filepath.Base(podmanSocket)
+}
+
 // Runtimes returns the host's container runtimes. It connects to none.
 func Runtimes() (found []monitoring.FoundService) {
-	if resolved(dockerSocket) == dockerSocket {
+	if isDockers(resolved(dockerSocket)) {
 		found = append(found, monitoring.FoundService{Program: "docker", Unit: dockerUnit, Sockets: []string{dockerSocket}, Runtime: true})
 	}
 	podman := monitoring.FoundService{Program: "podman", Runtime: true}

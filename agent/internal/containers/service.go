@@ -52,6 +52,7 @@ func (s *service) failing() bool { return s.Fault != nil || s.Looping }
 // begin replaces the run.
 func (s *service) begin(id string, at time.Time) {
 	if s.Run.ended() {
+		s.Run.Abandoned = false // it was only between two starts
 		s.settle()
 		s.Established = s.Established && (s.failing() || at.Sub(s.Run.Noticed) < lasting)
 	}
@@ -64,7 +65,7 @@ func (s *service) observe(name string, found *survey, now time.Time) {
 	seen := found.newest[name]
 	if seen == nil || s.ignores(seen) {
 		if current, exists := found.names[s.Run.ID]; exists && current != name && !s.Run.ended() {
-			s.Run.Stopped = true // it was renamed
+			s.Run.Stopped, s.Run.Unhealthy = true, false // it was renamed, and its new name has its health
 		}
 		s.Run.end(time.Time{}, 0, now)
 		return
@@ -90,6 +91,7 @@ func (s *service) observe(name string, found *survey, now time.Time) {
 	}
 	r.end(state.FinishedAt, state.ExitCode, now)
 	r.StartError = state.Error
+	r.Abandoned = seen.hasRestartPolicy() && !active(state.Status)
 	r.Stopped = r.Stopped || state.StoppedByUser
 	if state.OOMKilled && state.ExitCode == exitKilled {
 		r.OutOfMemory = r.Ended
@@ -174,7 +176,7 @@ func (s *service) settle() {
 	case why == finished && (ran >= proving || !s.Established): // only a replacement must not exit at once
 		s.Established = s.Looping
 		return
-	case why == stoppedUnhealthy:
+	case why == stoppedUnhealthy, r.Abandoned && why != unexplained:
 		s.Established = true
 	case !s.Established && (!s.Swarm || why == unexplained): // a job
 		return
