@@ -184,6 +184,9 @@ type SessionJob struct {
 	Lost time.Time `json:"lost,omitzero" since:"7"`
 	// BeganAt is when its first run, or the first within it, began on a node.
 	BeganAt time.Time `json:"began_at,omitzero" since:"8"`
+	// RetriedBy and RetriedAt, on the first job, say who last had ended jobs run again, and when.
+	RetriedBy string    `json:"retried_by,omitzero" since:"8"`
+	RetriedAt time.Time `json:"retried_at,omitzero" since:"8"`
 }
 
 // SessionRun is the state of one job of a session on one node.

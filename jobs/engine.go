@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/job/batch"
 )
 
 // World is what the engine sees of everything else, at the entry of the log that is being
@@ -257,7 +258,12 @@ func (e *Engine) Operate(now time.Time, op futago.JobOperation) (Effects, *futag
 	}
 	if refused == nil {
 		reopens := s.over() && !s.forNextTurn(i, op.Verb)
-		if refused = s.operate(i, op); refused == nil && reopens {
+		retries := op.Verb == batch.Resume || op.Verb == futago.JobVerbStart && s.jobs[i].State == futago.JobEnded
+		refused = s.operate(i, op)
+		if refused == nil && retries {
+			s.creditRetry(op.By)
+		}
+		if refused == nil && reopens {
 			s.reopenCaller()
 		}
 	}

@@ -205,6 +205,15 @@ func (s *session) retry(i int) {
 	}
 }
 
+// creditRetry notes who has had jobs run again.
+func (s *session) creditRetry(by string) {
+	if s.ClusterVersion < clusterversion.V8 {
+		return
+	}
+	s.jobs[0].RetriedBy, s.jobs[0].RetriedAt = by, s.e.now
+	s.changed(0)
+}
+
 // keepsRuns reports whether a job has runs that a retry must not repeat.
 func (j *job) keepsRuns() bool {
 	if t := j.def.Transfer; t != nil && t.Step == futago.JobSend {

@@ -85,3 +85,28 @@ func TestResumeRepeatsNoSuccess(t *testing.T) {
 		}
 	}
 }
+
+func TestRetryIsCredited(t *testing.T) {
+	for version, want := range map[uint32]string{7: "", 8: "ken"} {
+		r := randomRig(t)
+		r.version = version
+		unit := futago.JobUnit{Job: futago.Job{ID: "u", Jobs: []futago.Job{{ID: "load", On: "all", Run: &futago.JobCommand{Command: "x"}}}}}
+		if _, err := r.start(futago.JobSession{Unit: unit}); err != nil {
+			t.Fatal(err)
+		}
+		endAll := func(code int) {
+			for len(r.open) > 0 {
+				r.end(futago.RunResult{Run: r.open[0], End: futago.RunExited, ExitCode: code})
+			}
+		}
+		endAll(1)
+		if _, err := r.operate(futago.JobOperation{Session: "s1", Verb: batch.Resume, By: "ken"}); err != nil {
+			t.Fatal(err)
+		}
+		endAll(0)
+		root := r.root("s1")
+		if root.Status != futago.JobNormal || root.RetriedBy != want || root.RetriedAt.IsZero() != (want == "") {
+			t.Errorf("version %d: %+v", version, root)
+		}
+	}
+}

@@ -183,6 +183,9 @@ func (c *sessionShowCmd) Run(e *env) error {
 	}, func(t *tabwriter.Writer, s futago.SessionDetail) {
 		fmt.Fprintf(t, "Session %s of %s, started %s by %s\n", s.ID, ofUnit(&s.SessionStart, s.Whole.Job),
 			s.StartedAt.Local().Format(time.DateTime), printable(batch.StartedBy(s.Trigger)))
+		if s.Whole.RetriedBy != "" {
+			fmt.Fprintf(t, "  retried %s by %s\n", s.Whole.RetriedAt.Local().Format(time.DateTime), printable(s.Whole.RetriedBy))
+		}
 		if s.Day != "" {
 			fmt.Fprintf(t, "  business day %s\n", s.Day)
 		}

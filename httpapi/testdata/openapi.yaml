@@ -11971,6 +11971,11 @@ components:
           type: string
         retried:
           type: boolean
+        retried_at:
+          format: date-time
+          type: string
+        retried_by:
+          type: string
         session:
           type: string
         skip:
@@ -12211,6 +12216,11 @@ components:
           type: string
         retried:
           type: boolean
+        retried_at:
+          format: date-time
+          type: string
+        retried_by:
+          type: string
         runs:
           items:
             $ref: "#/components/schemas/SessionRun"

@@ -26,6 +26,7 @@
       await ui.api("DELETE", pathOf(plural, name));
       return t("Ended the maintenance of {}.", name);
     }
+    if (data.also && !(await ui.confirm(t("Resume {}?", name), [t("It resumes for all of {}.", data.also)]))) return;
     if (plural === "template-uses") await resumeUses(name);
     else await ui.api("PATCH", pathOf(plural, name), plural === "nodes" ? { unmanaged: false } : { disabled: false });
     return t("Resumed {}.", name);

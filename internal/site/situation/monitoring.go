@@ -48,25 +48,54 @@ func (s *Site) readNodes(ctx context.Context, from Source) error {
 			s.hold(string(n.ID), Condition{Is: Unmanaged, Object: string(Nodes) + "/" + string(n.ID)})
 		}
 	}
-	causes := map[futago.FacilityID][]string{}
-	for _, name := range slices.Sorted(maps.Keys(s.monitors)) {
-		m := s.monitors[name]
-		if _, ofNode := s.nodes.Node(m.On); ofNode && m.Disabled {
-			causes[m.On] = append(causes[m.On], string(Monitors)+"/"+name)
-		}
-		for _, use := range m.Uses {
-			if object := PausedUses + string(use.Node); use.Paused && !slices.Contains(causes[use.Node], object) {
-				causes[use.Node] = append(causes[use.Node], object)
-			}
-		}
-	}
-	for node, objects := range causes {
+	for node, pauses := range s.pausesOfNodes() {
 		partly := s.checkedBy(node, func(string) bool { return true })
-		for _, object := range objects {
-			s.hold(string(node), Condition{Is: Paused, Partly: partly, Object: object})
+		for _, c := range pauses {
+			c.Partly = partly
+			s.hold(string(node), c)
 		}
 	}
 	return nil
+}
+
+// pausesOfNodes returns each node's paused uses of templates, and the disabled monitors that would check it.
+func (s *Site) pausesOfNodes() map[futago.FacilityID][]Condition {
+	pauses := map[futago.FacilityID][]Condition{}
+	for _, name := range slices.Sorted(maps.Keys(s.monitors)) {
+		m := s.monitors[name]
+		for _, node := range s.pausedBy(m) {
+			c := Condition{Is: Paused, Object: string(Monitors) + "/" + name}
+			if m.On != node {
+				c.Also = []string{string(m.On)}
+			}
+			pauses[node] = append(pauses[node], c)
+		}
+		for _, use := range m.Uses {
+			if !use.Paused {
+				continue
+			}
+			object := PausedUses + string(use.Node)
+			known := slices.ContainsFunc(pauses[use.Node], func(c Condition) bool { return c.Object == object })
+			if !known {
+				pauses[use.Node] = append(pauses[use.Node], Condition{Is: Paused, Object: object})
+			}
+		}
+	}
+	return pauses
+}
+
+// pausedBy returns the nodes that a monitor would check if it were not disabled.
+func (s *Site) pausedBy(m *monitoring.Policy) (nodes []futago.FacilityID) {
+	if !m.Disabled {
+		return nil
+	}
+	for _, node := range s.nodes.Nodes(m.On) {
+		_, enabled := m.ForNode(s.nodes, node)
+		if enabled {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
 }
 
 func (s *Site) readMaintenance(ctx context.Context, from Source) error {

@@ -67,7 +67,7 @@ type Condition struct {
 	Problem *futago.Fact      `json:"problem,omitempty"`
 	// Object is what causes it, such as silences/rack-move. Removing or changing that ends it.
 	Object string `json:"object,omitempty"`
-	// Also names what else would no longer be silenced without that object.
+	// Also names what else would no longer be silenced or paused without that object.
 	Also []string `json:"also,omitempty"`
 	// Recurs says that the object also has later periods.
 	Recurs bool `json:"recurs,omitempty"`

@@ -131,3 +131,21 @@ func TestPausesAndMaintenance(t *testing.T) {
 		}
 	}
 }
+
+func TestPauseOfAScopeHoldsForItsNodes(t *testing.T) {
+	from := newSource(t)
+	exempt := []monitoring.Override{{On: "db2", Disabled: true}}
+	from.Monitors = listed(
+		monitoring.Monitor{Name: "query", On: "DB", Disabled: true, Overrides: exempt},
+		monitoring.Monitor{Name: "port", On: "DB"})
+	for object, want := range map[string][]situation.Condition{
+		"nodes/db1":  {{Is: situation.Paused, Partly: true, Object: "monitors/query", Also: []string{"DB"}}},
+		"nodes/db2":  nil,
+		"nodes/web1": nil,
+	} {
+		got := conditionsOf(t, from, object)
+		if len(got)+len(want) > 0 && !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: got %+v, want %+v", object, got, want)
+		}
+	}
+}

@@ -107,6 +107,9 @@ func (b *builder) onlyNode(s *alert.Silence) string {
 // One that names none applies everywhere.
 func (b *builder) concernsAny(places []futago.FacilityID) bool {
 	return b.members == nil || len(places) == 0 || slices.ContainsFunc(places, func(id futago.FacilityID) bool {
-		return id == b.on || slices.ContainsFunc(b.Nodes.Nodes(id), func(node futago.FacilityID) bool { return b.members[node] })
+		if id == b.on || slices.Contains(b.former, id) {
+			return true
+		}
+		return slices.ContainsFunc(b.Nodes.Nodes(id), func(node futago.FacilityID) bool { return b.members[node] })
 	})
 }

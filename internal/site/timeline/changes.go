@@ -35,21 +35,28 @@ func (b *builder) readChanges(ctx context.Context) error {
 	return b.pages(func() (bool, error) {
 		q.From = b.floor
 		page, err := b.Audit(ctx, q)
-		for _, request := range slices.Backward(page.Entries) {
-			b.addRequest(&request)
+		requests := make([][]Entry, len(page.Entries))
+		for i := range page.Entries {
+			requests[i] = b.entriesOf(&page.Entries[i])
+		}
+		slices.Reverse(requests)
+		for _, e := range slices.Concat(requests...) {
+			b.add(e)
 		}
 		q.Before, q.Limit = page.Next, futago.MaxPage
 		return page.Next != 0, err
 	}, Change, Silence)
 }
 
-func (b *builder) addRequest(request *access.Entry) {
+// entriesOf returns what the timeline shows of a request. It must get the newest request first.
+func (b *builder) entriesOf(request *access.Entry) []Entry {
 	var parts []Entry
 	for _, c := range request.Changes {
 		c, shown := b.Shown(c)
 		if !shown {
 			continue
 		}
+		b.noteDepartures(c)
 		affects := b.related != nil && b.affects(c)
 		if affects || b.concerns(c) && (b.related == nil || b.accompanies(c)) {
 			e := b.changeEntry(request, c)
@@ -58,14 +65,32 @@ func (b *builder) addRequest(request *access.Entry) {
 		}
 	}
 	if !b.byRequest {
-		for _, e := range parts {
-			b.add(e)
-		}
-		return
+		return parts
 	}
 	parts = slices.DeleteFunc(parts, func(e Entry) bool { return !b.wants(e.Kind) })
-	if len(parts) > 0 {
-		b.add(requestEntry(parts))
+	if len(parts) == 0 {
+		return nil
+	}
+	return []Entry{requestEntry(parts)}
+}
+
+// noteDepartures remembers a scope from which a change has taken one of the timeline's nodes, and the
+// scopes above it. Changes are read newest first, so this one and all that follow concern that node.
+func (b *builder) noteDepartures(c access.Change) {
+	k, name := KindOf(c)
+	if k != kinds.Scopes || b.members == nil {
+		return
+	}
+	s := sidesOf(c)
+	stayed := listedNodes(s.after["nodes"])
+	left := func(node string) bool { return b.members[futago.FacilityID(node)] && !slices.Contains(stayed, node) }
+	if !slices.ContainsFunc(listedNodes(s.before["nodes"]), left) {
+		return
+	}
+	for id := futago.FacilityID(name); id != "" && !slices.Contains(b.former, id); {
+		b.former = append(b.former, id)
+		scope, _ := b.Nodes.Scope(id)
+		id = scope.Parent
 	}
 }
 

@@ -40,6 +40,14 @@ func (b *builder) readSessions(ctx context.Context) error {
 			} else if s.Whole.State == futago.JobEnded {
 				e.State = "started"
 			}
+			if s.Whole.RetriedBy != "" {
+				retry := e
+				retry.At, retry.State, retry.Who = s.Whole.RetriedAt, "retried", s.Whole.RetriedBy
+				b.add(retry)
+				if !e.At.Before(retry.At) {
+					e.Who = retry.Who
+				}
+			}
 			b.add(e)
 		}
 		q.Before, q.Limit = page.Next, futago.MaxPage

@@ -47,7 +47,9 @@ const (
 type selection struct {
 	on futago.FacilityID
 	// members are the nodes of on, or nil for the whole site.
-	members  map[futago.FacilityID]bool
+	members map[futago.FacilityID]bool
+	// former are the scopes that a member has left, by the changes that were read so far.
+	former   []futago.FacilityID
 	single   bool // on is a node
 	kinds    []Kind
 	severity futago.Severity

@@ -235,3 +235,41 @@ func TestBadQueries(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestChangesOfAFormerScope(t *testing.T) {
+	change := func(minutesAgo time.Duration, object, before, after string) access.Entry {
+		c := access.Change{Object: object, Before: []byte(before), After: []byte(after)}
+		return access.Entry{At: noon.Add(-minutesAgo * time.Minute), Who: "mai", Changes: []access.Change{c}}
+	}
+	s := withAudit(site(),
+		change(1, "monitors/later", `{"name":"later","on":"WEB"}`, `{"name":"later","on":"WEB","every":"5s"}`),
+		change(2, "scopes/WEB", `{"id":"WEB","nodes":["db1","web1","web2"]}`, `{"id":"WEB","nodes":["web1","web2"]}`),
+		change(3, "monitors/earlier", `{"name":"earlier","on":"WEB"}`, `{"name":"earlier","on":"WEB","every":"5s"}`))
+	var got []string
+	for _, e := range read(t, s, Query{On: "db1"}).Entries {
+		got = append(got, e.Subject)
+	}
+	if !slices.Equal(got, []string{"scopes/WEB", "monitors/earlier"}) {
+		t.Errorf("a node that has left a scope has the changes %q", got)
+	}
+}
+
+func TestRetryNamesItsOperator(t *testing.T) {
+	var head futago.SessionHead
+	head.ID, head.Unit, head.StartedAt, head.Trigger.By = "s1", "weekly", noon.Add(-time.Hour), "mai"
+	head.Whole = futago.SessionJob{
+		State: futago.JobEnded, Status: futago.JobNormal, EndedAt: noon.Add(-time.Minute),
+		RetriedBy: "ken", RetriedAt: noon.Add(-2 * time.Minute),
+	}
+	s := site()
+	s.Sessions = func(context.Context, futago.SessionQuery) (futago.SessionPage, error) {
+		return futago.SessionPage{Sessions: []futago.SessionHead{head}}, nil
+	}
+	var got []string
+	for _, e := range read(t, s, Query{}).Entries {
+		got = append(got, e.State+" "+e.Who)
+	}
+	if !slices.Equal(got, []string{"succeeded ken", "retried ken"}) {
+		t.Errorf("got %q", got)
+	}
+}
