@@ -440,7 +440,9 @@ func TestEngineExits(t *testing.T) {
 	for name, c := range map[string]struct {
 		// The events come before and after the engine closes its listener.
 		before, after, want string
+		young               bool
 	}{
+		"young":         {after: "kill die stop", want: left, young: true},
 		"orderly":       {after: "kill die stop", want: left},
 		"killed":        {want: left},
 		"after a stop":  {before: "kill die stop"},
@@ -469,7 +471,10 @@ func TestEngineExits(t *testing.T) {
 			r.unheard = true
 			r.run()
 			send("start")
-			r.after(lasting+time.Second, up)
+			r.after(time.Minute, up)
+			if !c.young {
+				r.after(lasting, up)
+			}
 			r.exit(0)
 			send(c.before)
 			if err := os.Rename(r.socket, r.socket+".away"); err != nil {

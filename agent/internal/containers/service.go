@@ -169,6 +169,8 @@ func (s *service) settle() {
 	if why != notStarted {
 		s.credit(ran)
 	}
+	// However young it is, nobody has meant it to end.
+	shouldRun := r.Abandoned && why != unexplained || why == leftDown && r.Kept && ran >= proving
 	switch {
 	case why == planned:
 		s.Fault = nil
@@ -176,7 +178,7 @@ func (s *service) settle() {
 	case why == finished && (ran >= proving || !s.Established): // only a replacement must not exit at once
 		s.Established = s.Looping
 		return
-	case why == stoppedUnhealthy, r.Abandoned && why != unexplained:
+	case why == stoppedUnhealthy, shouldRun:
 		s.Established = true
 	case !s.Established && (!s.Swarm || why == unexplained): // a job
 		return
