@@ -127,6 +127,12 @@ func TestMariaDB_Replica(t *testing.T) {
 	primary.Run(client + `-e "INSERT INTO d.t VALUES ('secret')"`)
 	await("replication", "", `SQL_Running is No; the server reports error 1062: Duplicate entry …\npaused=false`)
 
+	// A write that waits for a backup's lock has no transaction yet.
+	replica.Serve("locked", `sh -c "(echo 'FLUSH TABLES WITH READ LOCK; SELECT 0x6c6f636b6564;'; until [ -e unlock ]; do sleep 0.1; done) | `+client+`--unbuffered"`)
+	replica.Serve("began", `sh -c "echo began; `+client+`-e 'INSERT INTO d.t VALUES (1)'; sleep 1d"`)
+	await("transactions", "", `^ ok oldest_seconds=[1-9]\d* dump_seconds=0 waiting=1`)
+	replica.Run("touch unlock")
+
 	await("connections", "wrong", `(?s)^ warning .*rejects the account mon: Access denied.*is not tried again`)
 	replica.Run(client + "-e SHUTDOWN")
 	await("connections", "wrong", `^ critical .*refuses connections`)

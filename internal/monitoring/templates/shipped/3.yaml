@@ -214,7 +214,9 @@ monitors:
         coalesce(sum(trx_state = 'LOCK WAIT'), 0) AS waiting
       FROM (SELECT trx_state, timestampdiff(SECOND, trx_started, convert_tz(now(), @@time_zone, 'SYSTEM')) AS age,
           trx_query LIKE 'SELECT /*!40001 SQL_NO_CACHE */%' AS is_dump
-        FROM information_schema.innodb_trx) AS transactions
+        FROM information_schema.innodb_trx
+        UNION ALL SELECT 'LOCK WAIT', time, 0 FROM information_schema.processlist
+        WHERE command IN ('Query', 'Execute') AND (state LIKE 'Waiting for % lock' OR state = 'Waiting for table flush')) AS transactions
   confirm: 2
   failure: warning
   thresholds:
@@ -306,7 +308,9 @@ monitors:
         coalesce(sum(trx_state = 'LOCK WAIT'), 0) AS waiting
       FROM (SELECT trx_state, timestampdiff(SECOND, trx_started, convert_tz(now(), @@time_zone, 'SYSTEM')) AS age,
           trx_query LIKE 'SELECT /*!40001 SQL_NO_CACHE */%' AS is_dump
-        FROM information_schema.innodb_trx) AS transactions
+        FROM information_schema.innodb_trx
+        UNION ALL SELECT 'LOCK WAIT', time, 0 FROM information_schema.processlist
+        WHERE command IN ('Query', 'Execute') AND (state LIKE 'Waiting for % lock' OR state = 'Waiting for table flush')) AS transactions
   confirm: 2
   failure: warning
   thresholds:
