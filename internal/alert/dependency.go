@@ -27,6 +27,8 @@ type cause struct {
 type blocking struct {
 	causes []*cause
 	wait   time.Duration
+	// undecided is until when the parents' other checks may yet confirm the failure that one has found.
+	undecided time.Time
 }
 
 // causeKey names the cause of one dependency: for all its nodes, for one node, or for some values of labels.
@@ -53,6 +55,8 @@ type dependencies struct {
 	known    findings[blocking]
 	causes   map[causeKey]*cause // nil where there is none
 	places   map[placeKey][][]*Alert
+	// undecided has the results of undecidedUntil.
+	undecided map[int]time.Time
 	// explainers has the state of each subject that was looked up as an explainer.
 	explainers map[Subject]explainerState
 	cycles     components
@@ -102,7 +106,7 @@ func (p *policy) blockingOf(a *Alert) blocking {
 	if x.outdated {
 		x.outdated, x.known, x.cycles = false, findings[blocking]{}, components{}
 		x.causes, x.places = map[causeKey]*cause{}, map[placeKey][][]*Alert{}
-		x.explainers = map[Subject]explainerState{}
+		x.explainers, x.undecided = map[Subject]explainerState{}, map[int]time.Time{}
 		clear(x.horizons)
 	}
 	return x.known.of(a, func() (b blocking) {
@@ -120,6 +124,10 @@ func (p *policy) blockingOf(a *Alert) blocking {
 				c, waits = p.ownCause(i, a)
 			default:
 				c = p.parentCause(i)
+				until := p.undecidedUntil(i)
+				if c == nil && until.After(b.undecided) {
+					b.undecided = until
+				}
 			}
 			if c != nil {
 				b.causes = append(b.causes, c)

@@ -89,9 +89,9 @@ func (s *State) withheld(p *policy, a *Alert, routes []*Route) withholding {
 		return withholding{hold: holdMaintenance, reason: "maintenance of node " + node, by: node}
 	case w.reason != "" && !slices.ContainsFunc(channels, w.allows):
 		w.only = nil
-	case p.awaitsCause(a, b.wait) && s.v3():
+	case p.awaitsCause(a, b) && s.v3():
 		return withholding{hold: holdParentCheck, reason: "waiting in case the node or its parents are down"}
-	case p.awaitsCause(a, b.wait):
+	case p.awaitsCause(a, b):
 		return withholding{hold: holdParentCheck, reason: awaitingParents}
 	case p.mayBeBatteryTest(a):
 		return withholding{hold: holdParentCheck, reason: "waiting in case the UPS tests its battery"}
@@ -128,9 +128,13 @@ func (p *policy) audience(a *Alert, routes []*Route) []string {
 }
 
 // awaitsCause reports whether an alert's problem, or its loss of data, is younger than the wait of its dependencies.
-func (p *policy) awaitsCause(a *Alert, wait time.Duration) bool {
+// An alert that is waiting goes on while its parents' checks disagree.
+func (p *policy) awaitsCause(a *Alert, b blocking) bool {
+	if a.Hold == holdParentCheck && b.wait > 0 && !passed(p.now, b.undecided, maxUndecided) {
+		return true
+	}
 	onlyEndLeft := !a.Open() && a.Hold == "" && len(a.Notified)+len(a.Closed) > 0
-	return wait > 0 && !onlyEndLeft && !passed(p.now, a.waitsSince().Add(wait), wait)
+	return b.wait > 0 && !onlyEndLeft && !passed(p.now, a.waitsSince().Add(b.wait), b.wait)
 }
 
 // waitsSince returns when the wait of an alert's dependencies began.

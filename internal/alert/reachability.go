@@ -77,6 +77,57 @@ func (p *policy) unreachable(node string) (list []*Alert) {
 	return list
 }
 
+// maxUndecided is how long after one reachability check of a parent has failed the others may take to follow.
+const maxUndecided = 3 * time.Minute
+
+// undecidedUntil returns how long a dependency's parents may be about to count as down. It is zero
+// unless one reachability check of each gets no answer.
+func (p *policy) undecidedUntil(i int) time.Time {
+	x := &p.dependencies
+	until, known := x.undecided[i]
+	if known || len(x.list[i].Alerts) > 0 {
+		return until
+	}
+	last := p.lastFailure(x.list[i].Parents)
+	if !last.IsZero() {
+		until = last.Add(maxUndecided)
+	}
+	x.undecided[i] = until
+	return until
+}
+
+// lastFailure returns when the last node of some places began to fail, or zero if one has not.
+func (p *policy) lastFailure(places []futago.FacilityID) (last time.Time) {
+	for _, place := range places {
+		for _, node := range p.Nodes.Nodes(place) {
+			began := p.firstFailure(string(node))
+			if began.IsZero() {
+				return began
+			}
+			if began.After(last) {
+				last = began
+			}
+		}
+	}
+	return last
+}
+
+// firstFailure returns since when one of a node's reachability checks is critical without an answer, or zero.
+func (p *policy) firstFailure(node string) (first time.Time) {
+	critical := p.dependencies.critical[node]
+	if len(critical) == 0 {
+		return first
+	}
+	for _, c := range p.reachabilityChecks(node) {
+		check := Subject{Source: FromMonitor, Name: c.Name, Node: node}
+		a := cmp.Or(critical[check.Of(Failure)], critical[check])
+		if a != nil && a.unanswered() && (first.IsZero() || a.ChangedAt.Before(first)) {
+			first = a.ChangedAt
+		}
+	}
+	return first
+}
+
 // noteAnswer processes a signal of the kind [Answer]. A parent that was critical while it answered
 // is notified again when it stops answering, because its alert now stands for those behind it.
 func (s *State) noteAnswer(a *Alert, now time.Time, sig Signal) {
