@@ -272,3 +272,19 @@ func TestUnregisteredNamesakesEndTheirAlertTogether(t *testing.T) {
 		}
 	}
 }
+
+func TestPolledNameIsTheNodesOwn(t *testing.T) {
+	c := config(parseRules(`{name: a, event: {pattern: down}}`)...)
+	address := netip.MustParseAddr("198.51.100.7")
+	router := futago.Node{ID: "lo", Addresses: []netip.Addr{address}, Inventory: &futago.Inventory{SystemName: "LO-RTR-01.example.net"}}
+	c.Nodes = repository.New([]futago.Node{router}, nil)
+	set := must(NewSet(c))
+	for host, want := range map[string]string{"lo-rtr-01": "", "behind": "behind"} {
+		trap := packstest.Receive("<14>k: down")
+		trap.Host, trap.Source = host, netip.AddrPortFrom(address, 514)
+		hits := set.Match(Occurrence{Event: 1, Trap: trap, Count: 1}, &compiled.Allowance{})
+		if len(hits) != 1 || hits[0].Node != "lo" || hits[0].Host != want {
+			t.Errorf("%s: got %+v", host, hits)
+		}
+	}
+}

@@ -32,12 +32,22 @@ func (s *Set) nameHost(h *Hit, node futago.FacilityID, t *futago.Trap) {
 	switch {
 	case undecided && h.origin.Address.IsValid():
 		h.Host = h.origin.Address.String()
-	case local || strings.EqualFold(host, string(node)) || slices.Contains(named, node):
+	case local || strings.EqualFold(host, string(node)) || slices.Contains(named, node) || s.isSystemName(host, node):
 		h.OwnHost = true
 	default:
 		h.Host = host
 		h.Subject = h.Clipped()
 	}
+}
+
+// isSystemName reports whether polls have found that a node calls itself by a host name.
+func (s *Set) isSystemName(host string, node futago.FacilityID) bool {
+	n, _ := s.config.Nodes.Node(node)
+	if n.Inventory == nil {
+		return false
+	}
+	short, _, _ := strings.Cut(n.Inventory.SystemName, ".")
+	return strings.EqualFold(host, n.Inventory.SystemName) || strings.EqualFold(host, short)
 }
 
 // isAddress reports whether the node or host of a subject is a sender's address.

@@ -3,10 +3,12 @@ package device
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device/snmpagent"
 	"github.com/futago/futago/internal/trap/mib"
@@ -314,6 +316,23 @@ func TestSensorsThatReturnAreRead(t *testing.T) {
 		read(t, r, set, power, noon)
 		if got := read(t, r, set, both, noon.Add(c.after)); got != "Fan 1 [] normal; Power 1 [] normal" {
 			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
+// The packs' rules name the same conditions.
+func TestConditionsOfAUPSOutput(t *testing.T) {
+	const standard, apc = "1.3.6.1.2.1.33.1.4.1.0", "1.3.6.1.4.1.318.1.1.1.4.1.1.0"
+	for device, want := range map[string]alert.PartCondition{
+		standard + "=3":                   alert.OnBattery,
+		standard + "=5":                   alert.OnBattery,
+		standard + "=4":                   alert.SensorFault(standard),
+		standard + "=2":                   alert.SensorFault(standard),
+		apc + "=10; M.1.2.0=.E.318.1.3.2": alert.SensorFault(apc),
+	} {
+		result, err := (&Reader{Table: Sensors}).Read(t.Context(), setOf(t, ""), variables(device), noon)
+		if err != nil || !slices.ContainsFunc(result, func(i monitoring.Item) bool { return i.Condition == want }) {
+			t.Errorf("%s: got %+v, %v; want the condition %s", device, result, err, want)
 		}
 	}
 }

@@ -249,7 +249,7 @@ func (v *visit) take(s *source, r row) {
 		if s.summary {
 			v.summaries = append(v.summaries, len(v.items))
 		}
-		if s.stateColumn != "" && s.onBattery == "" {
+		if s.stateColumn != "" && item.Condition == "" { // a UPS's output has its own, except for a fault such as a bypass
 			oid, _ := v.numeric(s.stateOID()) // the column has been read
 			item.Condition = alert.SensorFault(strings.TrimSuffix(oid+"."+r.index, "."))
 		}

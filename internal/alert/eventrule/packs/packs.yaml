@@ -85,12 +85,16 @@ rules:
   clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E9\b'}
   message: "the UPS is on bypass"
   recovery: "the UPS has left the bypass"
+  condition: sensor
+  part: 1.3.6.1.2.1.33.1.4.1.0
 - name: ups-output-off
   priority: critical
   event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E14\b'}
   clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E14\b'}
   message: "the output is off"
   recovery: "the output is on again"
+  condition: sensor
+  part: 1.3.6.1.2.1.33.1.4.1.0
 - name: ups-fan
   event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E16\b'}
   clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E16\b'}
@@ -140,6 +144,8 @@ rules:
   clear: {trap: 1.3.6.1.4.1.318.0.23}
   message: "the UPS is on bypass after a hardware failure"
   recovery: "the UPS has left the bypass"
+  condition: sensor
+  part: 1.3.6.1.4.1.318.1.1.1.4.1.1.0
 - name: apc-self-test
   event: {trap: 1.3.6.1.4.1.318.0.3}
   clear: {trap: 1.3.6.1.4.1.318.0.10}
@@ -157,32 +163,32 @@ name: cisco
 description: Fans, power, temperature and modules by trap; links, BGP, OSPF and EIGRP by syslog
 rules:
 - name: cisco-voltage
-  priority: critical
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.4.1.9.9.13.3.0.\E[26] .*\Q.13.1.2.1.7.\E(?P<key>\d+)=[2-6]\b'}
+  threshold: {warning: 2, critical: 3}
+  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.4.1.9.9.13.3.0.\E[26] .*\Q.13.1.2.1.7.\E(?P<key>\d+)=(?P<value>[2-6])\b'}
   clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.4.1.9.9.13.3.0.\E[26] .*\Q.13.1.2.1.7.\E(?P<key>\d+)=1\b'}
   message: "voltage fault: ${1.3.6.1.4.1.9.9.13.1.2.1.2}"
   recovery: "the voltage fault has ended: ${1.3.6.1.4.1.9.9.13.1.2.1.2}"
   condition: sensor
   part: "1.3.6.1.4.1.9.9.13.1.2.1.7.${key}"
 - name: cisco-temperature
-  priority: critical
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.4.1.9.9.13.3.0.\E[37] .*\Q.13.1.3.1.6.\E(?P<key>\d+)=[2-6]\b'}
+  threshold: {warning: 2, critical: 3}
+  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.4.1.9.9.13.3.0.\E[37] .*\Q.13.1.3.1.6.\E(?P<key>\d+)=(?P<value>[2-6])\b'}
   clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.4.1.9.9.13.3.0.\E[37] .*\Q.13.1.3.1.6.\E(?P<key>\d+)=1\b'}
   message: "temperature fault: ${1.3.6.1.4.1.9.9.13.1.3.1.2}"
   recovery: "the temperature fault has ended: ${1.3.6.1.4.1.9.9.13.1.3.1.2}"
   condition: sensor
   part: "1.3.6.1.4.1.9.9.13.1.3.1.6.${key}"
 - name: cisco-fan
-  priority: critical
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.4.1.9.9.13.3.0.\E[48] .*\Q.13.1.4.1.3.\E(?P<key>\d+)=[2-6]\b'}
+  threshold: {warning: 2, critical: 3}
+  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.4.1.9.9.13.3.0.\E[48] .*\Q.13.1.4.1.3.\E(?P<key>\d+)=(?P<value>[2-6])\b'}
   clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.4.1.9.9.13.3.0.\E[48] .*\Q.13.1.4.1.3.\E(?P<key>\d+)=1\b'}
   message: "fan fault: ${1.3.6.1.4.1.9.9.13.1.4.1.2}"
   recovery: "the fan fault has ended: ${1.3.6.1.4.1.9.9.13.1.4.1.2}"
   condition: sensor
   part: "1.3.6.1.4.1.9.9.13.1.4.1.3.${key}"
 - name: cisco-power
-  priority: critical
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.4.1.9.9.13.3.0.\E[59] .*\Q.13.1.5.1.3.\E(?P<key>\d+)=[2-6]\b'}
+  threshold: {warning: 2, critical: 3}
+  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.4.1.9.9.13.3.0.\E[59] .*\Q.13.1.5.1.3.\E(?P<key>\d+)=(?P<value>[2-6])\b'}
   clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.4.1.9.9.13.3.0.\E[59] .*\Q.13.1.5.1.3.\E(?P<key>\d+)=1\b'}
   message: "power fault: ${1.3.6.1.4.1.9.9.13.1.5.1.2}"
   recovery: "the power fault has ended: ${1.3.6.1.4.1.9.9.13.1.5.1.2}"

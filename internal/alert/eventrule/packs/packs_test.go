@@ -111,3 +111,21 @@ func TestYamahaHasNoHost(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+// An event that is worse than its poll's alert would stand for that alert when it gets worse.
+func TestCiscoStatesHaveThePollsPriorities(t *testing.T) {
+	config := eventrule.Config{Names: mib.NewTable(nil), Nodes: repository.New(nil, nil)}
+	for _, r := range must(Rules([]string{"cisco"}, "")) {
+		config.Rules = append(config.Rules, must(eventrule.Compile(r)))
+	}
+	set := must(eventrule.NewSet(config))
+	for _, event := range []string{"0.6 E.9.9.13.1.2.1.7.2", "0.7 E.9.9.13.1.3.1.6.2", "0.8 E.9.9.13.1.4.1.3.2", "0.9 E.9.9.13.1.5.1.3.2"} {
+		for state, want := range map[string]alert.Priority{"1": alert.OK, "2": alert.Warning, "3": alert.Critical, "6": alert.Critical} {
+			trap := packstest.Receive("E.9.9.13.3." + event + "=" + state)
+			hits := set.Match(eventrule.Occurrence{Event: 1, Count: 1, Trap: trap}, &compiled.Allowance{})
+			if len(hits) != 1 || hits[0].Priority != want {
+				t.Errorf("%s=%s gives %+v", event, state, hits)
+			}
+		}
+	}
+}
