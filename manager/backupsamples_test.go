@@ -21,7 +21,7 @@ func TestBackupHasHeldSamples(t *testing.T) {
 	defer web.Close()
 	admin.do(200, "PUT", "nodes/n1", `{"id":"n1","platform":"linux"}`)
 	time.Sleep(time.Until(time.Now().Truncate(5 * time.Second).Add(5500 * time.Millisecond))) // just after a commit
-	s.setMonitor(admin.at, "page", fmt.Sprintf(`"http":{"url":%q}`, web.URL))
+	s.setMonitor(admin.at, "page", `"http":{"url":%q}`, web.URL)
 	s.awaitReply(admin.at, "/monitor-status?monitor=page", `"latency_ms"`)
 	file, at := s.backup(admin.at.Peer(), passphrase), time.Now()
 	for _, id := range []futago.MemberID{futago.MemberA, futago.MemberB} {

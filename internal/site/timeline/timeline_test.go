@@ -237,9 +237,9 @@ func TestBadQueries(t *testing.T) {
 }
 
 func TestChangesOfAFormerScope(t *testing.T) {
-	change := func(minutesAgo time.Duration, object, before, after string) access.Entry {
+	change := func(minutesAgo int, object, before, after string) access.Entry {
 		c := access.Change{Object: object, Before: []byte(before), After: []byte(after)}
-		return access.Entry{At: noon.Add(-minutesAgo * time.Minute), Who: "mai", Changes: []access.Change{c}}
+		return access.Entry{At: noon.Add(-time.Duration(minutesAgo) * time.Minute), Who: "mai", Changes: []access.Change{c}}
 	}
 	s := withAudit(site(),
 		change(1, "monitors/later", `{"name":"later","on":"WEB"}`, `{"name":"later","on":"WEB","every":"5s"}`),

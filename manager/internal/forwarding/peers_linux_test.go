@@ -203,8 +203,11 @@ func sufferAll(s *tasktest.Sim, p *monitoringtest.Peer) *relay {
 	for _, backlog := range []bool{false, true} {
 		for request := 1; request <= 2; request++ {
 			for _, f := range []fault{
-				{step: beforeStore}, {step: beforeReply},
-				{step: beforeStore, kills: true}, {step: beforeReply, kills: true}, {step: afterReply, kills: true},
+				{step: beforeStore},
+				{step: beforeReply},
+				{step: beforeStore, kills: true},
+				{step: beforeReply, kills: true},
+				{step: afterReply, kills: true},
 			} {
 				f.request = request
 				r.suffer(f, backlog)
