@@ -87,7 +87,8 @@ const upgradedContainer = `
 	await podman healthcheck run m
 	await says 'cluster version ([89]|[1-9][0-9])' inside status -v
 	whoami 'a long password'
-	stored | diff before -
+	stored | grep -v '"outdated": true' | diff before -
+	says '"outdated": true' stored # web-site has a newer version
 	says 'before the upgrade' inside events
 	says unchanged inside channel set - <<<'{name: chat, webhook: {url: "http://127.0.0.1:9/s3cret"}}'
 	await says 'self +- +ok' inside monitor status web-page
