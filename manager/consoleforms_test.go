@@ -177,7 +177,7 @@ func TestConsoleForms(t *testing.T) {
 
 	// The silence of an alert has required fields that are empty.
 	c.admin.do(200, "PUT", "silences/one", `{"name":"one","until":"2099-01-01T00:00:00Z","subject":{"source":"monitor","name":"space","node":"n1","key":""}}`)
-	c.admin.s.awaitEqual()
+	c.admin.s.awaitReply(c.admin.at.Peer(), "/silences", `"name":"one"`) // the console is the standby's
 	c.Open(c.base + "/config?kind=silences&name=one")
 	save()
 
