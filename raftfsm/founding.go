@@ -32,6 +32,9 @@ func (c *Config) FoundWith(_ private.Key, documents func() (record.Batch, error)
 	c.initialDocuments = documents
 }
 
+// Founded reports whether this replica created its cluster, which then has no older history.
+func (n *Node) Founded(private.Key) bool { return n.founded }
+
 // bootstrap writes the founding entries into an empty log. Only the founder's first
 // directory does, and the other members receive them from the leader.
 func (n *Node) bootstrap(node cluster.Node, conf *raft.Config, trans raft.Transport) error {
@@ -46,6 +49,7 @@ func (n *Node) bootstrap(node cluster.Node, conf *raft.Config, trans raft.Transp
 	if err != nil {
 		return err
 	}
+	n.founded = true
 	return raft.BootstrapCluster(conf, foundingLog{n.logs, commands}, n.logs, n.snapshots, trans, voters())
 }
 

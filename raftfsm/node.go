@@ -78,7 +78,8 @@ type Node struct {
 	voter     *thirdvote.Voter // nil for the manager kind
 	peers     map[futago.MemberID]*peer
 
-	off struct{ VersionGate bool } // see package rulesoff
+	founded bool                       // this process has created the cluster
+	off     struct{ VersionGate bool } // see package rulesoff
 
 	compactMu sync.Mutex // guards compactor and the order of local batches
 	compactor *forward.Compactor
