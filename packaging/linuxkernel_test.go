@@ -22,6 +22,7 @@ const healthyKernel = `
 	for i in 0 1 2 3 4; do truncate -s 24M /tmp/$i; losetup /dev/loop$i /tmp/$i; done
 	mdadm --create /dev/md0 --run --level 1 --metadata 1.2 --raid-devices 2 /dev/loop0 /dev/loop1
 	for disk in 2:/data 3:/gone 4:/export; do mkfs.ext4 -q /dev/loop${disk%:*}; mount /dev/loop${disk%:*} ${disk#*:}; done
+	printf '%s\n' '/dev/loop2 /data ext4 defaults' '/dev/loop3 /gone ext4 defaults' >/etc/fstab # or they might be temporary
 	ip link add bond1 type bond mode active-backup miimon 100
 	for i in 0 1 2; do ip link add eth$i type veth peer name cable$i; ip link set eth$i master bond1; done
 	for link in cable0 cable1 bond1; do ip link set $link up; done # cable2 is never plugged in

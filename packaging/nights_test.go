@@ -66,6 +66,7 @@ const breakNight = `
 	srv systemctl stop primary
 	srv sh -c 'fallocate -l $(($(df --output=avail -B1 /backup | tail -1) - 1000000)) /backup/full'
 	srv touch /broken
+	await says activating srv systemctl is-active report.service
 	srv systemctl kill -s KILL report.service
 	srv redis-cli config set maxmemory-policy volatile-lru maxmemory 2mb
 `

@@ -83,9 +83,8 @@ func TestGroups_PatchDay(t *testing.T) {
 func (p *bootedPair) restartManagersWithoutStandby() {
 	p.await("a", `futago groups show db -o json | grep '"exempt": true'`)
 	time.Sleep(20 * time.Second) // the standby's alert takes 35 s
-	for _, name := range []string{"agent-connection", "group-standby"} {
-		p.await("a", "futago alerts | tee /dev/stderr | grep '"+name+".*maintenance of node'")
-	}
+	p.await("a", "futago alerts | tee /dev/stderr | grep 'group-standby.*maintenance of node'")
+	p.once("a", "futago alerts >/shown; ! grep agent-connection /shown") // an announced reboot has five minutes
 	p.onBoth("systemctl stop futago")
 	time.Sleep(8 * time.Second)
 	p.onBoth("systemctl start futago")
