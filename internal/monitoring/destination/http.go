@@ -41,6 +41,9 @@ var ErrRejected = errors.New("the receiver rejected samples")
 // ErrRepeat is an [ErrRejected] of a sample that is older than the last of its series, as a repeated one is.
 var ErrRepeat = fmt.Errorf("%w", ErrRejected)
 
+// ErrTooLarge marks the status 413, which says nothing about the samples themselves.
+var ErrTooLarge = errors.New("the request is too large for the receiver")
+
 // outOfOrder matches that reason as Prometheus, Thanos and Mimir word it.
 var outOfOrder = lazy.MustCompile(`(?i)out.of.order`)
 
@@ -130,6 +133,8 @@ func (c *Client) post(ctx context.Context, s *Server, header http.Header, body [
 func (c *Client) SendSamples(ctx context.Context, body []byte) error {
 	status, reply, err := c.write(ctx, body)
 	switch {
+	case status == http.StatusRequestEntityTooLarge:
+		return fmt.Errorf("%w: %w", ErrTooLarge, err)
 	case peer.OfStatus(status) != peer.ItemRefused:
 		return err
 	case outOfOrder().Match(reply):

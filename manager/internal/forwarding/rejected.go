@@ -28,6 +28,9 @@ func (s *sender) sendRequest(ctx context.Context, list []timeseries.Sample) erro
 
 // salvageRejected sends the parts of a request that has had an outcome. mayRepeat says that the receiver may have them already.
 func (s *sender) salvageRejected(ctx context.Context, list []timeseries.Sample, rejection error, mayRepeat bool) error {
+	if errors.Is(rejection, destination.ErrTooLarge) && len(list) > 1 {
+		return s.sendHalves(ctx, list, mayRepeat)
+	}
 	if !errors.Is(rejection, destination.ErrRejected) {
 		return rejection
 	}
@@ -40,6 +43,20 @@ func (s *sender) salvageRejected(ctx context.Context, list []timeseries.Sample, 
 		return r.sendSpan(ctx, unsent, maxSplits)
 	}
 	return r.splitSpan(ctx, unsent, maxSplits, rejection)
+}
+
+// sendHalves sends samples that were too many for one request.
+func (s *sender) sendHalves(ctx context.Context, list []timeseries.Sample, mayRepeat bool) error {
+	send := s.sendRequest
+	if mayRepeat {
+		send = s.sendPart
+	}
+	for half := range slices.Chunk(list, (len(list)+1)/2) {
+		if err := send(ctx, half); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *sender) post(ctx context.Context, list []timeseries.Sample) error {

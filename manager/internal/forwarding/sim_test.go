@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -197,6 +198,39 @@ func TestSimWrongPathLosesNothing(t *testing.T) {
 		ops.Await("destination-failed", alert.OK)
 		if gaps := s.Alerts(alert.Query{Name: "destination-gap"}); len(gaps) > 0 || !taken.has(sampleField(17)) || taken.has("probe") {
 			s.Errorf("got %+v and %q", gaps, taken.data)
+		}
+	})
+}
+
+func TestSimLargeRequestIsSplit(t *testing.T) {
+	const series, maxBody = 200, 1000
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		taken := &sink{}
+		var refused atomic.Int32
+		s.Serve("proxy.test", func(w http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body)
+			if len(body) > maxBody {
+				refused.Add(1)
+				http.Error(w, "too large", http.StatusRequestEntityTooLarge)
+				return
+			}
+			taken.take(snappy.Decode(nil, body))
+		})
+		s.AddNodes("n1")
+		s.Set(destination.Destinations, `{"name":"p","remote_write":{"url":"http://proxy.test/write"}}`)
+		time.Sleep(2 * time.Second)
+		for i := range series {
+			s.Measure("n1", fmt.Sprint("queue", i), float64(1000+i))
+		}
+		time.Sleep(time.Minute)
+		for i := range series {
+			if !taken.has(sampleField(float64(1000 + i))) {
+				s.Errorf("sample %d has not arrived", i)
+			}
+		}
+		alerts := append(s.Alerts(alert.Query{Name: "destination-gap"}), s.Alerts(alert.Query{Name: "destination-failed"})...)
+		if refused.Load() == 0 || len(alerts) > 0 {
+			s.Errorf("%d requests were refused, and the alerts are %+v", refused.Load(), alerts)
 		}
 	})
 }
