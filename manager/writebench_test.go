@@ -23,6 +23,8 @@ const (
 	timedWrites = 15
 	// maxWebSites leaves space below the limit of uses in one monitor.
 	maxWebSites = 900
+	// maxTriggers does that for the limit of triggers.
+	maxTriggers = 4900
 )
 
 // siteWrite is a request that adds one object. NUM stands for the object's number, and WEB for a web server.
@@ -59,7 +61,9 @@ func siteFiles(nodes int, web, note string) map[string][]byte {
 		}
 		add("monitors.yaml", "- {name: cpuNUM, on: nNUM, cpu: {}}", n)
 		add("jobs.yaml", "- {id: jobNUM, jobs: [{id: j, approval: {question: Proceed}}]}", n)
-		add("triggers.yaml", "- {name: yearlyNUM, start: {unit: jobNUM}, schedule: {cron: 0 3 1 1 *}}", n)
+		if n < maxTriggers {
+			add("triggers.yaml", "- {name: yearlyNUM, start: {unit: jobNUM}, schedule: {cron: 0 3 1 1 *}}", n)
+		}
 	}
 	return files
 }
