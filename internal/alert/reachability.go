@@ -77,11 +77,11 @@ func (p *policy) unreachable(node string) (list []*Alert) {
 	return list
 }
 
-// maxUndecided is how long after one reachability check of a parent has failed the others may take to follow.
+// maxUndecided is how long after one down monitor of a parent has failed the others may take to follow.
 const maxUndecided = 3 * time.Minute
 
 // undecidedUntil returns how long a dependency's parents may be about to count as down. It is zero
-// unless one reachability check of each gets no answer.
+// unless one down monitor of each gets no answer.
 func (p *policy) undecidedUntil(i int) time.Time {
 	x := &p.dependencies
 	until, known := x.undecided[i]
@@ -112,7 +112,8 @@ func (p *policy) lastFailure(places []futago.FacilityID) (last time.Time) {
 	return last
 }
 
-// firstFailure returns since when one of a node's reachability checks is critical without an answer, or zero.
+// firstFailure returns since when one of a node's down monitors is critical without an answer, or zero.
+// Another check, such as that of one service, is too little evidence to delay an alert.
 func (p *policy) firstFailure(node string) (first time.Time) {
 	critical := p.dependencies.critical[node]
 	if len(critical) == 0 {
@@ -121,7 +122,8 @@ func (p *policy) firstFailure(node string) (first time.Time) {
 	for _, c := range p.reachabilityChecks(node) {
 		check := Subject{Source: FromMonitor, Name: c.Name, Node: node}
 		a := cmp.Or(critical[check.Of(Failure)], critical[check])
-		if a != nil && a.unanswered() && (first.IsZero() || a.ChangedAt.Before(first)) {
+		failed := a != nil && a.unanswered() && p.marksHostDown(a)
+		if failed && (first.IsZero() || a.ChangedAt.Before(first)) {
 			first = a.ChangedAt
 		}
 	}
