@@ -128,7 +128,7 @@ func (p *policy) audience(a *Alert, routes []*Route) []string {
 }
 
 // awaitsCause reports whether an alert's problem, or its loss of data, is younger than the wait of its dependencies.
-// An alert that is waiting goes on while its parents' checks disagree.
+// The wait continues while only some of the parents' down monitors have failed.
 func (p *policy) awaitsCause(a *Alert, b blocking) bool {
 	if a.Hold == holdParentCheck && b.wait > 0 && !passed(p.now, b.undecided, maxUndecided) {
 		return true
