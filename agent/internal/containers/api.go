@@ -142,10 +142,16 @@ func (a api) inspect(ctx context.Context, id string) (container, error) {
 	return fetch[container](ctx, a, "/containers/"+url.PathEscape(id)+"/json")
 }
 
-// stoppedByUser returns Podman's own record of a stop. It is false if there is none.
-func (a api) stoppedByUser(ctx context.Context, id string) bool {
-	c, err := fetch[container](ctx, a, "/v4.0.0/libpod/containers/"+url.PathEscape(id)+"/json")
-	return err == nil && c.State.StoppedByUser
+// exitRecord is what Podman has stored about why a container has exited. Its events say neither.
+type exitRecord struct{ StoppedByUser, OOMKilled bool }
+
+// exitRecord is empty if the container is gone.
+func (a api) exitRecord(ctx context.Context, id string) exitRecord {
+	c, err := fetch[struct{ State exitRecord }](ctx, a, "/v4.0.0/libpod/containers/"+url.PathEscape(id)+"/json")
+	if err != nil {
+		return exitRecord{}
+	}
+	return c.State
 }
 
 type stats struct {

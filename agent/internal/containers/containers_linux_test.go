@@ -3,6 +3,7 @@ package containers
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -203,11 +204,12 @@ func newService(t *testing.T) *runtime {
 
 func TestExits(t *testing.T) {
 	for name, c := range map[string]struct {
-		code    int
-		events  string
-		product product
-		byUser  bool
-		want    string
+		code      int
+		events    string
+		product   product
+		byUser    bool
+		forMemory bool
+		want      string
 	}{
 		"crash":                     {code: 2, events: "die", want: failed},
 		"crash that removes it":     {code: 2, events: "die destroy", want: failed},
@@ -223,13 +225,15 @@ func TestExits(t *testing.T) {
 		"crash in Podman":           {code: 2, product: podman4, events: "die cleanup", want: failed},
 		"stop in Podman 4.3":        {code: 2, product: podman4, events: "die cleanup cleanup"},
 		"removal in Podman":         {code: 137, product: podman4, events: "die remove"},
-		"cleanup before a removal":  {code: 137, product: podman4, events: "die cleanup remove"},
+		"cleanup before a removal":  {code: 137, product: podman4, events: "die cleanup remove", want: down},
+		"memory in Podman":          {code: 137, product: podman4, events: "die cleanup remove", forMemory: true, want: "critical .* lack of memory"},
 		"removal after a crash":     {code: 2, product: podman4, events: "die cleanup remove", want: failed},
 		"missed stop in Podman 4.9": {code: 2, product: "Libpod/4.9.4 (linux)", byUser: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newService(t)
 			r.product, r.app.container.State.StoppedByUser = c.product, c.byUser
+			r.app.container.State.OOMKilled = c.forMemory
 			events := strings.Fields(c.events)
 			if i := slices.Index(events, "unhealthy"); i >= 0 {
 				events[i] = "health_status: unhealthy"
@@ -517,6 +521,28 @@ func TestStoppedDockerIsNotStarted(t *testing.T) {
 	}
 }
 
+func TestLinkedSocketLeadsToDocker(t *testing.T) {
+	dir := t.TempDir()
+	for link, target := range map[string]string{"linked": "engine.sock", "of-podman": "podman.sock"} {
+		err := errors.Join(os.WriteFile(filepath.Join(dir, target), nil, 0o600), os.Symlink(target, filepath.Join(dir, link)))
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for paths, want := range map[[2]string]bool{
+		{"engine.sock", "engine.sock"}: true,
+		{"linked", "linked"}:           true,
+		{"engine.sock", "linked"}:      true,
+		{"podman.sock", "linked"}:      false,
+		{"of-podman", "of-podman"}:     false,
+		{"absent", "absent"}:           false,
+	} {
+		if got := leadsToDocker(filepath.Join(dir, paths[0]), filepath.Join(dir, paths[1])); got != want {
+			t.Errorf("socket and usual path %q: %v", paths, got)
+		}
+	}
+}
+
 // TestPodman reads the figures, restarts, stops and crashes of real containers.
 func TestPodman(t *testing.T) {
 	tier.Lab(t)
@@ -529,9 +555,23 @@ func TestPodman(t *testing.T) {
 		}
 		return exec.CommandContext(context.WithoutCancel(t.Context()), "podman", append(own, args...)...)
 	}
-	t.Cleanup(func() { _ = podman("rm", "--all", "--force", "--time=0").Run() }) // none may have started
+	t.Cleanup(func() {
+		_ = podman("rm", "--all", "--force", "--time=0").Run() // none may have started
+		// Each container's conmon then runs podman once more, which writes to the directory.
+		for range 100 {
+			if exec.CommandContext(context.WithoutCancel(t.Context()), "pgrep", "-f", dir).Run() != nil {
+				break
+			}
+			time.Sleep(100 * time.Millisecond)
+		}
+	})
 	all := []string{"--name loop --restart always --rootfs /:O timeout 0.3 sleep 1"}
-	for _, name := range []string{"app", "stopped", "removed", "restarted", "crashes", "vanishes --rm"} {
+	daemon := filepath.Join(dir, "daemon")
+	if err := os.WriteFile(daemon, []byte("trap 'exit 143' TERM\nsleep 1d &\nwait\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	all = append(all, "--name removed --rootfs /:O sh "+daemon)
+	for _, name := range []string{"app", "stopped", "restarted", "crashes", "vanishes --rm"} {
 		all = append(all, "--name "+name+" --rootfs /:O sleep 1d")
 	}
 	for _, args := range all {
@@ -565,7 +605,7 @@ func TestPodman(t *testing.T) {
 		s.Established = true // as after ten minutes
 	}
 	watch.mu.Unlock()
-	for _, args := range []string{"rm -f -t 0 loop", "stop -t 0 stopped", "rm -f -t 0 removed", "restart -t 0 restarted"} {
+	for _, args := range []string{"rm -f -t 0 loop", "stop -t 0 stopped", "rm -f removed", "restart -t 0 restarted"} {
 		if out, err := podman(strings.Fields(args)...).CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v: %s", args, err, out)
 		}

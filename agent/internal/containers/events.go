@@ -41,8 +41,8 @@ type event struct {
 	live bool
 	// byShutdown says that Docker has sent a signal because it is exiting.
 	byShutdown bool
-	// stoppedByUser is Podman's record at an exit.
-	stoppedByUser bool
+	// record is Podman's, at an exit.
+	record exitRecord
 }
 
 func (v *event) at() time.Time { return time.Unix(0, v.TimeNano) }
@@ -136,7 +136,7 @@ func (s *stream) explain(ctx context.Context, v *event) {
 	defer cancel()
 	switch podman := s.product.isPodman(); {
 	case podman && (v.Action == "die" || v.Action == "died"):
-		v.stoppedByUser = s.stoppedByUser(ctx, v.Actor.ID)
+		v.record = s.exitRecord(ctx, v.Actor.ID)
 	case !podman && v.Action == "kill" && v.at().After(s.served):
 		// An exiting Docker stops its containers with the same events as docker stop.
 		asked := s.now()

@@ -87,7 +87,10 @@ func (r *run) apply(v *event, p product, now time.Time) {
 	case "die", "died":
 		r.end(at, v.exitCode(), now)
 		r.Ended, r.Code, r.Witnessed = at, v.exitCode(), true
-		r.Stopped = r.Stopped || v.stoppedByUser
+		r.Stopped = r.Stopped || v.record.StoppedByUser
+		if v.record.OOMKilled {
+			r.OutOfMemory = at
+		}
 	case "stop":
 		r.Stopped = true
 	case "restart": // Podman reports that of a command before the exit, and that of a policy after it
@@ -120,10 +123,8 @@ func (r *run) applyRemoval(p product, removed time.Time) {
 		r.Stopped = r.Stopped || r.Ended.Sub(r.Signalled) < eventLag
 	case r.Code == exitTerminated, r.Kept && r.Cleanups == 0:
 		r.Stopped = true
-	case r.Code == exitKilled && r.Kept: // the cleanup after podman rm -f can come first
-		r.Stopped = r.Stopped || r.OutOfMemory.IsZero()
 	case r.Code == exitKilled:
-		r.Witnessed = false // with --rm, Podman has the same events for podman rm -f and for a kill
+		r.Witnessed = false // podman rm -f can have the same events as a kill that a removal follows
 	}
 }
 

@@ -32,6 +32,12 @@ func isDockers(path string) bool {
 	return path != "" && filepath.Base(path) != filepath.Base(podmanSocket)
 }
 
+// leadsToDocker reports whether a socket is the one at Docker's usual path. Either may be a link.
+func leadsToDocker(socket, usual string) bool {
+	path := resolved(usual)
+	return isDockers(path) && resolved(socket) == path
+}
+
 // Runtimes returns the host's container runtimes. It connects to none.
 func Runtimes() (found []monitoring.FoundService) {
 	if isDockers(resolved(dockerSocket)) {
@@ -58,7 +64,7 @@ func defaultSocket() string {
 // startsDocker reports whether a connection would have systemd start Docker.
 // Podman has no daemon, so a connection to its socket starts only its API.
 func startsDocker(ctx context.Context, socket string) (bool, error) {
-	if resolved(socket) != dockerSocket || !unitgraph.Booted() {
+	if !leadsToDocker(socket, dockerSocket) || !unitgraph.Booted() {
 		return false, nil
 	}
 	return awaitsActivation(ctx, unitgraph.Systemctl)

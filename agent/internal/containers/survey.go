@@ -86,7 +86,7 @@ func (a api) sight(ctx context.Context, p product, c *listed) (seen *sighting, e
 	case state.Status == "running":
 		seen.stats, _ = a.stats(ctx, c.ID) // a host may lack control groups
 	case p.isPodman() && !alive(state.Status):
-		state.StoppedByUser = a.stoppedByUser(ctx, c.ID)
+		state.StoppedByUser = a.exitRecord(ctx, c.ID).StoppedByUser
 	}
 	if p.isPodman() && !state.StartedAt.IsZero() {
 		state.Error = "" // it also has those of other commands than start
