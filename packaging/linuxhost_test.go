@@ -206,7 +206,7 @@ func testLinuxHost(t *testing.T, boot func(s *site, host string) *lab.Process) {
 	}
 	<-calm.Done()
 	boot(s, "calm")
-	box.expect(toldWithin, `^ok sick linux-units \[mailer`, `^ok sick linux-units \[dump`, `^ok sick linux-units \[srv.mount`, `^ok sick db-sick`)
+	box.expect(toldWithin, `^ok sick linux-units \[mailer`, `^ok sick linux-units \[dump`, `^removed sick linux-units \[srv.mount.*not known to have run`, `^ok sick db-sick`)
 
 	s.on("a", hostPrelude+`rm sick/flaky; kill -KILL "$(pgrep -P "$(cat sick.pid)" -x systemd)"`)
 	<-sick.Done()

@@ -1,6 +1,7 @@
 package monitoring
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -19,7 +20,7 @@ var _ = declare(Type{
 	optional:   everyMetric,
 	missing:    recovered(endRepaired),
 	summaryKey: AlreadyFailedKey,
-	rewrite:    (*State).withBaseline,
+	rewrite:    func(s *State, p *Policy, r Result) Result { return s.withCleared(p, s.withBaseline(p, r)) },
 	remembers:  true,
 	chooseAdvice: func(_ *Monitor, p Problem) string {
 		if p.Key == AlreadyFailedKey {
@@ -78,6 +79,41 @@ func (s *State) withBaseline(p *Policy, r Result) Result {
 		return append(r, shared.Saying(alertfact.AcceptedUnits.New(names)))
 	}
 	return append(r, shared.lostSaying(alertfact.AlreadyFailed.New(names)))
+}
+
+// UnitEvidence is what tells a repaired unit from one that was only reset, stopped or deleted.
+type UnitEvidence struct {
+	// Working has the units that the agent has lately seen start, or finish a run successfully.
+	Working []string `json:"working,omitempty"`
+}
+
+func (e *UnitEvidence) bound() {
+	if e == nil {
+		return
+	}
+	e.Working = e.Working[:min(len(e.Working), MaxItems)]
+	for n, name := range e.Working {
+		e.Working[n] = Clip(name, maxLongName)
+	}
+}
+
+// withCleared adds an item for each alerting unit that no longer fails, but is not known to work. Its alert ends without a recovery.
+func (s *State) withCleared(p *Policy, r Result) Result {
+	if len(r) == 0 || r[0].Units == nil || !r.complete() {
+		return r
+	}
+	working, listed, brief := r[0].Units.Working, positions(r), compiled.Brief()
+	for n := range s.items {
+		i := &s.items[n]
+		key := i.last.Key
+		unit := cmp.Or(i.longName, key)
+		_, isListed := listed[key]
+		hasEnded := key != AlreadyFailedKey && i.alerts() && !isListed && p.keeps(brief, i)
+		if hasEnded && !slices.Contains(working, unit) {
+			r = append(slices.Clip(r), Item{Key: key, Inapplicable: true, Absent: true}.Saying(alertfact.UnitCleared.New(unit)))
+		}
+	}
+	return r
 }
 
 // endRepaired ends the alert of a unit that is no longer listed, because the check lists a unit only while it fails.

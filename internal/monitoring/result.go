@@ -175,6 +175,8 @@ type Item struct {
 	DownSince int64 `json:"down_since,omitempty"`
 	// Partial says that the result may lack items which still have a problem, as during a boot.
 	Partial bool `json:"partial,omitempty"`
+	// Units is set in the first item of a systemd_units check. An older agent omits it.
+	Units *UnitEvidence `json:"units,omitempty"`
 	// Owners are the names of a systemd unit, and of those that it belongs to.
 	Owners []string `json:"owners,omitempty"`
 	// Busiest are the programs that use most of the CPUs or memory, once a threshold is reached.
@@ -282,6 +284,7 @@ func (r Result) Bounded() Result {
 		item.boundValues()
 		item.boundHost()
 		item.boundParts()
+		item.Units.bound()
 		item.Fact = fact.Bounded(item.Fact)
 		item.Inventory = BoundedInventory(item.Inventory)
 		item.Message = Clip(item.Message, maxMessage)

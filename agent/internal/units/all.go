@@ -16,6 +16,8 @@ const (
 	// A unit that fails at every boot has done so by bootGrace after the boot has finished, or after longestBoot.
 	bootGrace   = 2 * time.Minute
 	longestBoot = 10 * time.Minute
+	// evidenceTime is how long results name a unit that was seen to work, in case the leader misses some.
+	evidenceTime = 15 * time.Minute
 	// showBatch bounds the units in one call of systemctl.
 	showBatch = 200
 )
@@ -25,12 +27,15 @@ type All struct {
 	host        Host
 	histories   histories
 	listeners   listeners
-	invocations map[string]string // as of the last check
+	invocations map[string]string        // as of the last check
+	working     map[string]time.Duration // when each was last seen to work
 	booted      bool
 }
 
 // NewAll returns the check of a host's units.
-func NewAll(host Host) *All { return &All{host: host, histories: histories{}, listeners: listeners{}} }
+func NewAll(host Host) *All {
+	return &All{host: host, histories: histories{}, listeners: listeners{}, working: map[string]time.Duration{}}
+}
 
 // Check returns an item without a key for the host, and one for each unit with a problem.
 func (a *All) Check(ctx context.Context) (monitoring.Result, error) {
@@ -54,8 +59,14 @@ func (a *All) Check(ctx context.Context) (monitoring.Result, error) {
 		problems = append(problems, a.judge(ctx, shown)...)
 	}
 	a.invocations = invocations
-	host := monitoring.Item{Partial: !a.booted}.With("failed", float64(len(problems)))
+	host := monitoring.Item{Partial: !a.booted, Units: a.evidence()}.With("failed", float64(len(problems)))
 	return append(monitoring.Result{host}, problems...), nil
+}
+
+func (a *All) evidence() *monitoring.UnitEvidence {
+	now := a.host.Now()
+	maps.DeleteFunc(a.working, func(_ string, at time.Duration) bool { return now-at > evidenceTime })
+	return &monitoring.UnitEvidence{Working: slices.Sorted(maps.Keys(a.working))}
 }
 
 func (a *All) awaitBoot(ctx context.Context) error {
@@ -104,11 +115,16 @@ func (a *All) judge(ctx context.Context, shown []unitgraph.Unit) (problems monit
 			continue
 		}
 		h, now := a.histories.update(ctx, a.host, u), a.host.Now()
-		problem := h.problem(u, now)
+		hadProblem := h.unproven
+		problem := h.judge(ctx, a.host, u, now)
 		if problem == nil {
+			if !h.unproven && (hadProblem || u.Active()) {
+				a.working[u.Name()] = now
+			}
 			a.forgetIfQuiet(u, h, now)
 			continue
 		}
+		delete(a.working, u.Name())
 		item := monitoring.Item{Key: u.Name(), Outcome: monitoring.Failed, Owners: u.Owners()}.Saying(problem)
 		if slices.ContainsFunc(ofGroups, item.OwnedBy) {
 			item = monitoring.Item{Key: u.Name(), Inapplicable: true}.Saying(alertfact.UnitOfGroup.New())

@@ -81,7 +81,9 @@ type history struct {
 	known    bool
 	// retries says that the reported failure is one after which systemd restarts the unit.
 	retries bool
-	pace    pace
+	// unproven says that the unit has had a problem, and has not been seen to work since.
+	unproven bool
+	pace     pace
 	// date is the last result of dateOf, and dated its argument.
 	date  time.Time
 	dated time.Duration
@@ -170,6 +172,32 @@ func (h *history) describeFailure(u unitgraph.Unit) *futago.Fact {
 		ending = h.failure.Ending
 	}
 	return alertfact.UnitFailed.New(u.Name(), ending.describe(), shellWord(u.Name()))
+}
+
+// judge returns the problem of a unit, or nil, and notes whether its last one has ended in a repair.
+func (h *history) judge(ctx context.Context, host Host, u unitgraph.Unit, now time.Duration) *futago.Fact {
+	problem := h.problem(u, now)
+	h.unproven = problem != nil || h.unproven && !works(ctx, host, u)
+	return problem
+}
+
+// works reports whether a unit is active, or its last run has ended by itself with success.
+// After systemctl reset-failed, a unit has the result "success" without either.
+func works(ctx context.Context, host Host, u unitgraph.Unit) bool {
+	if u.Active() {
+		return true
+	}
+	runs := host.Runs(ctx, u.Name())
+	if inTransition(u) {
+		runs = slices.DeleteFunc(slices.Clone(runs), func(run Run) bool { return run.ID == u["InvocationID"] })
+	}
+	if len(runs) > 0 && runs[len(runs)-1].succeeded() {
+		return true
+	}
+	hasExited := u.Time("ExecMainExitTimestampMonotonic") != 0
+	exitedWithZero := hasExited && u.Finished() && u.Number("ExecMainStatus") == 0
+	journalHasIt := len(runs) > 0 && runs[len(runs)-1].ID == u["InvocationID"]
+	return exitedWithZero && !journalHasIt
 }
 
 // problem returns what is wrong with a unit that need not run, or nil. A failure lasts

@@ -30,6 +30,9 @@ type Run struct {
 // requested reports whether the run ended because someone stopped the unit. An automatic restart has a stop job too.
 func (r Run) requested() bool { return r.Stopped && !r.Restarted }
 
+// succeeded reports whether a run that is over has ended by itself, and without a failure.
+func (r Run) succeeded() bool { return r.FailedAt == 0 && !r.Stopped && !r.Restarted }
+
 type journalEntry struct {
 	Message    string `json:"MESSAGE_ID"`
 	Invocation string `json:"INVOCATION_ID"`

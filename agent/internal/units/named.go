@@ -50,6 +50,9 @@ func (n *Named) Check(ctx context.Context) (monitoring.Result, error) {
 			return nil, err
 		}
 		mayRecover := item.Outcome == monitoring.Failed && slices.ContainsFunc(f.Services(), changing)
+		if unit := n.unproven(); item.Outcome == "" && unit != "" {
+			item = monitoring.Item{Inapplicable: true}.Saying(alertfact.UnitCleared.New(unit))
+		}
 		if !mayRecover || time.Since(began)+jobPoll > patience {
 			return monitoring.Result{withValues(item, f.Main)}, nil
 		}
@@ -63,6 +66,16 @@ func (n *Named) CheckNow(ctx context.Context) (monitoring.Item, error) {
 		return monitoring.Item{}, err
 	}
 	return n.judge(ctx, f)
+}
+
+// unproven returns a unit of the family whose failure has ended without a repair, or "".
+func (n *Named) unproven() string {
+	for _, name := range slices.Sorted(maps.Keys(n.histories)) {
+		if n.histories[name].unproven {
+			return name
+		}
+	}
+	return ""
 }
 
 // changing reports whether someone has asked systemd to start or stop a unit.
@@ -130,7 +143,7 @@ func (n *Named) firstProblem(ctx context.Context, f unitgraph.Family) (first *fu
 			continue
 		}
 		names = append(names, u.Name())
-		problem := n.histories.update(ctx, n.host, u).problem(u, n.host.Now())
+		problem := n.histories.update(ctx, n.host, u).judge(ctx, n.host, u, n.host.Now())
 		if problem == nil && isMember && f.Main.Active() && hasStopped(f, u) {
 			problem = alertfact.UnitStopped.New(u.Name())
 		}

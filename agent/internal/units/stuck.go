@@ -50,7 +50,7 @@ func paceOf(u unitgraph.Unit, runs []Run) (p pace) {
 			continue
 		}
 		p.interval = u.Time("InactiveExitTimestampMonotonic") - run.Began
-		if run.FailedAt == 0 && !run.Stopped && !run.Restarted {
+		if run.succeeded() {
 			p.longest, p.exits = max(p.longest, run.Ended-run.Began), true
 		}
 	}

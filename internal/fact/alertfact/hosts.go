@@ -72,6 +72,11 @@ var (
 		English:  "{unit} is no longer failing",
 		Japanese: "{unit} は失敗の状態ではなくなりました",
 	})
+	UnitCleared = fact.Declare(fact.Kind{
+		Code: "unit-failure-cleared", Params: "unit",
+		English:  "systemd no longer lists {unit} as failed, but it is not known to have run successfully since",
+		Japanese: "systemd は {unit} を失敗として表示しなくなりましたが、その後に正常に実行されたことは確認できていません",
+	})
 	UnitOfGroup = fact.Declare(fact.Kind{
 		Code:     "unit-of-group",
 		English:  "a failover group watches this unit",
