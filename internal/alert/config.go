@@ -217,6 +217,9 @@ type Dependency struct {
 	From *origin.TemplateOrigin `json:"from,omitzero" since:"7" doc:"The template that it belongs to. A write without it keeps it, and {} makes it the site's own."`
 }
 
+// AppliesTo reports whether Only selects the alerts of a name.
+func (d *Dependency) AppliesTo(name string) bool { return matchesName(d.Only, name) }
+
 func (d *Dependency) wait() time.Duration { return durationOr(d.Wait, time.Minute) }
 
 func (d *Dependency) check() error {

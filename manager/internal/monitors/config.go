@@ -48,6 +48,8 @@ type config struct {
 	// partPollers is findPartPollers, likewise.
 	partPollers func() map[futago.FacilityID][]*instance
 	templates   []templates.Template // the site's own
+	// dependencies has those on parents, by each node or scope that they are on.
+	dependencies func() map[futago.FacilityID][]*alert.Dependency
 
 	keys     resource.Keys
 	devices  func() (*deviceData, error)               // loads them on first use
@@ -103,13 +105,14 @@ func (c *config) operates(name string, at time.Time) bool {
 
 // views are the stored parts of a config.
 type views struct {
-	monitors    *task.View[[]*definition]
-	calendars   *task.View[*task.Calendars]
-	devices     *task.View[*deviceData]
-	credentials *task.View[[]*monitoring.Credential]
-	templates   *task.View[[]templates.Template]
-	all         task.Sources // these and the nodes
-	keys        resource.Keys
+	monitors     *task.View[[]*definition]
+	calendars    *task.View[*task.Calendars]
+	devices      *task.View[*deviceData]
+	credentials  *task.View[[]*monitoring.Credential]
+	templates    *task.View[[]templates.Template]
+	dependencies *task.View[[]alert.Dependency]
+	all          task.Sources // these and the nodes
+	keys         resource.Keys
 }
 
 func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
@@ -134,7 +137,9 @@ func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
 	calendars, devices := task.WatchCalendars(), watchDeviceData(names)
 	credentials := task.WatchAll(record.Class[*monitoring.Credential](monitoring.Credentials.Class))
 	own := task.WatchAll(templates.Templates.Records())
-	return views{monitors, calendars, devices, credentials, own, task.From(monitors, calendars, devices, credentials, own, task.Nodes), keys}
+	dependencies := task.WatchAll(alert.Dependencies.Records())
+	all := task.From(monitors, calendars, devices, credentials, own, dependencies, task.Nodes)
+	return views{monitors, calendars, devices, credentials, own, dependencies, all, keys}
 }
 
 // outdated reports whether anything that c was made from has changed.
@@ -167,7 +172,8 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	calendars, errCalendars := v.calendars.Get(ctx, replica)
 	credentials, errCredentials := v.credentials.Get(ctx, replica)
 	own, errTemplates := v.templates.Get(ctx, replica)
-	if err := errors.Join(err, errCalendars, errCredentials, errTemplates); err != nil {
+	dependencies, errDependencies := v.dependencies.Get(ctx, replica)
+	if err := errors.Join(err, errCalendars, errCredentials, errTemplates, errDependencies); err != nil {
 		return nil, err
 	}
 	c.nodes, c.stored, c.calendars = nodes, calendars.Stored, calendars.Compiled
@@ -182,6 +188,7 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	c.primaries = sync.OnceValue(c.findPrimaries)
 	c.partPollers = sync.OnceValue(c.findPartPollers)
 	c.contacts = sync.OnceValue(c.findContacts)
+	c.dependencies = sync.OnceValue(func() map[futago.FacilityID][]*alert.Dependency { return byDependent(dependencies) })
 	c.planAgents()
 	c.planRelays()
 	return c, nil

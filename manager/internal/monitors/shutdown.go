@@ -2,9 +2,11 @@ package monitors
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -58,10 +60,52 @@ func (e *Engine) awaitsReturn(node futago.FacilityID) bool {
 	return left > 0 && left <= shutdownWait+time.Minute
 }
 
-// policyFor returns the policy that judges a result. While its host restarts, failures are counted but not confirmed,
+// byDependent indexes the dependencies that select their alerts by node and name alone.
+func byDependent(all []alert.Dependency) map[futago.FacilityID][]*alert.Dependency {
+	index := map[futago.FacilityID][]*alert.Dependency{}
+	for i := range all {
+		d := &all[i]
+		if d.Cause != nil || d.Labels != nil {
+			continue
+		}
+		for _, place := range d.On {
+			index[place] = append(index[place], d)
+		}
+	}
+	return index
+}
+
+// awaitsParents reports whether all parents of one of an instance's dependencies are restarting.
+// They have no alerts meanwhile that could withhold its own. The caller holds mu.
+func (e *Engine) awaitsParents(in *instance) bool {
+	c := e.config.Load()
+	if len(e.shutdowns) == 0 || c == nil {
+		return false
+	}
+	places := append(slices.Clip(c.nodes.ScopesOf(in.node)), in.node)
+	isUp := func(node futago.FacilityID) bool { return !e.awaitsReturn(node) }
+	mayServe := func(parent futago.FacilityID) bool {
+		if slices.Contains(places, parent) { // it is its own parent
+			return true
+		}
+		nodes := c.nodes.Nodes(parent)
+		return len(nodes) == 0 || slices.ContainsFunc(nodes, isUp)
+	}
+	for _, place := range places {
+		for _, d := range c.dependencies()[place] {
+			if d.AppliesTo(in.monitor) && !slices.ContainsFunc(d.Parents, mayServe) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// policyFor returns the policy that judges a result. While its host or its parents restart, failures are counted but not confirmed,
 // so the first one after the wait raises the alert. The caller holds mu.
 func (e *Engine) policyFor(in *instance, r monitoring.Result) *monitoring.Policy {
-	if e.awaitsReturn(in.node) && in.policy.Call == nil && in.policy.PromQL == nil { // calls and queries have their own waits
+	hasOwnWait := in.policy.Call != nil || in.policy.PromQL != nil
+	if !hasOwnWait && (e.awaitsReturn(in.node) || e.awaitsParents(in)) {
 		return confirming(in.policy, math.MaxInt)
 	}
 	return in.policyFor(r)

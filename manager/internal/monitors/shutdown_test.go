@@ -2,6 +2,7 @@ package monitors_test
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -93,4 +94,56 @@ func TestSimHostShutsDown(t *testing.T) {
 			})
 		})
 	}
+}
+
+// rebootingParent has the agent of n1 only.
+type rebootingParent struct{ rebootingHost }
+
+func (h *rebootingParent) Presence(node futago.FacilityID) monitoring.Presence {
+	if node != "n1" {
+		return monitoring.Presence{}
+	}
+	return h.rebootingHost.Presence(node)
+}
+
+func TestSimParentShutsDown(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		up := monitoring.Presence{Connected: true, Capable: true}
+		h := &rebootingParent{}
+		h.is(up, 0)
+		s.SetAgents(h)
+		s.OnCheck(func(_ context.Context, _ *monitoring.Check, n *futago.Node) monitoring.Result {
+			if h.Presence("n1").Connected && (n.ID != "app" || !h.broken.Load()) {
+				return monitoring.Result{{}}
+			}
+			return monitoring.Result{{Outcome: monitoring.Failed, Message: "no reply"}}
+		})
+		s.AddNodes("n1", "n2", "app", "redundant", "unrelated")
+		s.Set(monitoring.Monitors, `{"name":"agent","on":"n1","every":"5s","agent":{}}`)
+		s.Set(monitoring.Monitors, `{"name":"ping","on":"ALL","every":"30s","confirm":2,"ping":{}}`)
+		s.Set(alert.Dependencies, `{"name":"one","on":["app"],"parents":["n1"]}`)
+		s.Set(alert.Dependencies, `{"name":"two","on":["redundant"],"parents":["n1","n2"]}`)
+		s.Set(alert.Dependencies, `{"name":"other","on":["unrelated"],"parents":["n1"],"only":["http"]}`)
+		alerting := func(want string) {
+			t.Helper()
+			var nodes []string
+			for _, a := range s.Alerts(alert.Query{Name: "ping"}) {
+				if a.Open() && a.Node != "n2" {
+					nodes = append(nodes, a.Node)
+				}
+			}
+			slices.Sort(nodes)
+			if got := strings.Join(nodes, " "); got != want {
+				t.Fatalf("got alerts on %q, want %q", got, want)
+			}
+		}
+		h.is(up, time.Minute)
+		h.broken.Store(true)
+		h.is(monitoring.Presence{Departure: monitoring.Stopped, Heard: time.Now(), Shutdown: monitoring.Reboot, ShutdownAt: time.Now()}, 3*time.Minute)
+		alerting("redundant unrelated")
+		h.is(up, 110*time.Second)
+		alerting("")
+		time.Sleep(time.Minute)
+		alerting("app")
+	})
 }
