@@ -193,3 +193,21 @@ func (s *Store) Skim(ctx context.Context, _ private.Key, fromID uint64, n int, v
 		})
 	})
 }
+
+// SkipToKind returns an ID from lo to hi+1 such that no event from lo up to it has a kind. It reads no event.
+func (s *Store) SkipToKind(ctx context.Context, _ private.Key, kind futago.Kind, lo, hi uint64) (id uint64, _ error) {
+	f, err := NewFilter(futago.EventQuery{Kinds: []futago.Kind{kind}}, nil)
+	if err != nil {
+		return lo, err
+	}
+	f.Ascending = true
+	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		zone, found, err := f.nextZone(ctx, c, lo, hi)
+		id = hi + 1
+		if found {
+			id = max(lo, uint64(zone)<<zoneShift)
+		}
+		return err
+	})
+	return id, err
+}

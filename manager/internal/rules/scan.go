@@ -88,10 +88,12 @@ func (x *run) scan(ctx context.Context, n news) error {
 		n.repeated, x.risen = slices.Sorted(slices.Values(append(x.risen, n.repeated...))), nil
 	}
 	x.allowance.TakeCostliest()
-	if !x.set.Empty() {
-		if err := x.scanRepeats(ctx, n); err != nil {
-			return err
-		}
+	prepare := x.scanRepeats
+	if x.set.Empty() {
+		prepare = x.skipToTraps
+	}
+	if err := prepare(ctx, n); err != nil {
+		return err
 	}
 	if err := x.scanNew(ctx, min(n.next-1, c.Event+page)); err != nil {
 		return err
@@ -100,6 +102,18 @@ func (x *run) scan(ctx context.Context, n news) error {
 		c.raiseFloor(min(n.horizon, c.Event+1))
 	}
 	return nil
+}
+
+// skipToTraps is for a site without rules, where only a refused trap can raise an alert. It saves decoding every syslog line.
+func (x *run) skipToTraps(ctx context.Context, n news) error {
+	if x.cursor.Event+1 >= n.next {
+		return nil
+	}
+	next, err := x.replica.Store.SkipToKind(ctx, private.Key{}, futago.KindSNMPTrap, x.cursor.Event+1, n.next-1)
+	if err == nil {
+		x.cursor.Event = next - 1
+	}
+	return err
 }
 
 func (x *run) match(o eventrule.Occurrence) []eventrule.Hit {

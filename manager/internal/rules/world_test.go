@@ -309,3 +309,18 @@ func TestSimRefusedTraps(t *testing.T) {
 		ops.Await("traps-refused", alert.OK)
 	})
 }
+
+func TestSimRefusedTrapAmongSyslog(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		w := world{Sim: s}
+		w.putNode("sw1", netip.MustParseAddr("192.0.2.1"))
+		events := make([]futago.Trap, 9000)
+		for i := range events {
+			events[i] = futago.Trap{Kind: futago.KindSyslog, Parsed: true, Message: fmt.Sprint("line ", i)}
+		}
+		events[4500] = futago.Trap{Kind: futago.KindSNMPTrap, Parsed: true, Refused: true, Message: "wrong", SNMP: &futago.SNMPFields{Community: "s3cret"}}
+		s.Send(events...)
+		ops.Await("traps-refused", alert.Warning)
+	})
+}
