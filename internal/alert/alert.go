@@ -93,7 +93,7 @@ type Alert struct {
 	Note *Note `json:"note,omitzero" since:"4" doc:"The latest comment, whichever action carried it."`
 	// Withheld says why no notification is sent now.
 	Withheld     string   `json:"withheld,omitempty"`
-	Hold         Hold     `json:"hold,omitzero" since:"3" enum:"silence,calendar,node-down,parent-down,parent-check,parent-recovery,cause-open,displaced,maintenance" doc:"What withholds the alert for now."`
+	Hold         Hold     `json:"hold,omitzero" since:"3" enum:"silence,calendar,node-down,parent-down,parent-check,parent-recovery,cause-open,displaced,maintenance,planned" doc:"What withholds the alert for now."`
 	WithheldBy   string   `json:"withheld_by,omitzero" since:"4" doc:"The silence, the parent that is down, or the node in maintenance, if hold is one of those."`
 	WithheldFrom []string `json:"withheld_from,omitzero" since:"4" doc:"The channels from which a dependency withholds it, because they know its cause."`
 	// Blocked says that a dependency has found a cause; HoldUntil is the end of the wait after one has ended.

@@ -9,7 +9,7 @@ import (
 	"github.com/futago/futago/internal/fact/alertfact"
 )
 
-// PartCondition is a fault of one part of a device, which both events and polls can report. The alerts of one
+// PartCondition is a fault of one part of a device, which several kinds of event or a poll can report. The alerts of one
 // node with the same condition are peers. Each channel gets the first of the worst, and they end together.
 type PartCondition string
 
@@ -19,8 +19,11 @@ const OnBattery PartCondition = "on-battery"
 // BatteryTest is the condition of a UPS that runs on battery to test it. Only polls report it, and it is no fault.
 const BatteryTest PartCondition = "battery-test"
 
-// batteryTestWait is how long an event of running on battery waits for a poll that finds a [BatteryTest].
-const batteryTestWait = 10 * time.Second
+// Restart is the condition of a device that has just restarted.
+const Restart PartCondition = "restart"
+
+// pollWait is how long the alert of an event waits for its poll, if its condition [PartCondition.AwaitsPoll].
+const pollWait = 10 * time.Second
 
 const (
 	linkPrefix   = "link "
@@ -41,15 +44,38 @@ func (c PartCondition) Port() (name string, isLink bool) {
 	return strings.CutPrefix(string(c), linkPrefix)
 }
 
+// IsPolled reports whether a poll can show the condition.
+func (c PartCondition) IsPolled() bool {
+	_, isLink := c.Port()
+	return isLink || c == Restart || c.IsSensor()
+}
+
+// IsSensor reports whether the table of a device's sensors shows the condition.
+func (c PartCondition) IsSensor() bool {
+	return c == OnBattery || strings.HasPrefix(string(c), sensorPrefix)
+}
+
+// AwaitsPoll reports whether a poll may change what an event's message must say. It may find that a UPS
+// only tests its battery, or continue the alert of the outage that a restart has ended.
+func (c PartCondition) AwaitsPoll() bool { return c == OnBattery || c == Restart }
+
 // Over says that the condition has ended.
 func (c PartCondition) Over() *futago.Fact {
 	if port, isLink := c.Port(); isLink {
 		return alertfact.LinkUp.New(port)
 	}
-	if c == OnBattery {
-		return alertfact.OffBattery.New()
+	if protocol, name, isNeighbour := c.neighbour(); isNeighbour {
+		address, _, _ := strings.Cut(name, " ")
+		return alertfact.NeighbourUp.New(strings.ToUpper(protocol), address)
 	}
-	return alertfact.PartHealthy.New()
+	switch c {
+	case OnBattery:
+		return alertfact.OffBattery.New()
+	case Restart:
+		return alertfact.RunsAfterRestart.New()
+	default:
+		return alertfact.PartHealthy.New()
+	}
 }
 
 type conditionKey struct {
@@ -57,7 +83,7 @@ type conditionKey struct {
 	condition PartCondition
 }
 
-// conditions has the live alerts of each condition, oldest first.
+// conditions has the live alerts of each condition and of each of its aliases, oldest first.
 type conditions map[conditionKey][]*Alert
 
 func (x conditions) of(node string, c PartCondition) []*Alert { return x[conditionKey{node, c}] }
@@ -66,19 +92,21 @@ func (x conditions) add(a *Alert) {
 	if a.Condition == "" {
 		return
 	}
-	key := conditionKey{a.Node, a.Condition}
-	at, _ := slices.BinarySearchFunc(x[key], a, byID)
-	x[key] = slices.Insert(x[key], at, a)
+	for _, c := range append(a.Condition.aliases(), a.Condition) {
+		key := conditionKey{a.Node, c}
+		at, _ := slices.BinarySearchFunc(x[key], a, byID)
+		x[key] = slices.Insert(x[key], at, a)
+	}
 }
 
 func (x conditions) remove(a *Alert) {
-	key := conditionKey{a.Node, a.Condition}
-	rest := slices.DeleteFunc(x[key], func(other *Alert) bool { return other == a })
-	if len(rest) == 0 {
-		delete(x, key)
-		return
+	for _, c := range append(a.Condition.aliases(), a.Condition) {
+		key := conditionKey{a.Node, c}
+		x[key] = slices.DeleteFunc(x[key], func(other *Alert) bool { return other == a })
+		if len(x[key]) == 0 {
+			delete(x, key)
+		}
 	}
-	x[key] = rest
 }
 
 // setCondition gives an alert the condition of a signal. A signal without data cannot tell that the fault is
@@ -197,8 +225,11 @@ func (s *State) weighEvent(a *Alert, now time.Time, sig Signal) (counts bool) {
 	if condition == "" && a != nil {
 		condition = a.Condition
 	}
+	if condition == Restart && !sig.Priority.Closes() {
+		s.noteRestart(now, sig.Node)
+	}
 	counts = a == nil || !a.isOfOtherPort(sig)
-	if sig.Priority != OK || condition == "" {
+	if sig.Priority != OK || condition == "" || s.hasNamesakes(sig.Subject, condition) {
 		return counts
 	}
 	if s.polledAsFailed(sig.Node, condition) {
@@ -243,9 +274,9 @@ func (s *State) endEvents(now time.Time, sig Signal) {
 	}
 }
 
-// mayBeBatteryTest reports whether a poll may yet show that the event of an alert came from a test.
-func (p *policy) mayBeBatteryTest(a *Alert) bool {
-	return a.Source == FromRule && a.Condition == OnBattery && !passed(p.now, a.Since.Add(batteryTestWait), batteryTestWait)
+// awaitsPoll reports whether the alert of an event still waits for the poll that it has caused.
+func (p *policy) awaitsPoll(a *Alert) bool {
+	return a.Source == FromRule && a.Condition.AwaitsPoll() && !passed(p.now, a.Since.Add(pollWait), pollWait)
 }
 
 // endBatteryTest ends the alerts of the events that a test has caused. Channels that have not heard of them never will.
@@ -257,7 +288,7 @@ func (s *State) endBatteryTest(now time.Time, sig Signal) {
 		if a.Open() {
 			s.closeUnsignalled(a, now, Resolved, sig.Fact)
 		}
-		if a.Hold == holdParentCheck || !now.After(a.Since.Add(batteryTestWait)) {
+		if a.Hold == holdParentCheck || !now.After(a.Since.Add(pollWait)) {
 			s.withhold(a, now, withholding{hold: holdCauseOpen, reason: sig.Message})
 		}
 	}

@@ -22,10 +22,14 @@ const (
 	holdCauseOpen      Hold = "cause-open"
 	holdDisplaced      Hold = "displaced"
 	holdMaintenance    Hold = "maintenance"
+	holdPlanned        Hold = "planned"
 )
 
 // MinVersion implements [clusterversion.Gated].
 func (h Hold) MinVersion() clusterversion.Version {
+	if h == holdPlanned {
+		return clusterversion.V8
+	}
 	if h == holdMaintenance {
 		return clusterversion.V7
 	}
@@ -84,17 +88,20 @@ func (s *State) withheld(p *policy, a *Alert, routes []*Route) withholding {
 		return withholding{hold: holdSilence, reason: "silence " + silence, by: silence}
 	}
 	node := s.maintainedNode(p, a)
+	planned := s.planned(p, a)
 	switch {
 	case node != "":
 		return withholding{hold: holdMaintenance, reason: "maintenance of node " + node, by: node}
+	case planned.total():
+		return planned
 	case w.reason != "" && !slices.ContainsFunc(channels, w.allows):
 		w.only = nil
 	case p.awaitsCause(a, b) && s.v3():
 		return withholding{hold: holdParentCheck, reason: "waiting in case the node or its parents are down"}
 	case p.awaitsCause(a, b):
 		return withholding{hold: holdParentCheck, reason: awaitingParents}
-	case p.mayBeBatteryTest(a):
-		return withholding{hold: holdParentCheck, reason: "waiting in case the UPS tests its battery"}
+	case p.awaitsPoll(a):
+		return withholding{hold: holdParentCheck, reason: "waiting for a poll of the device"}
 	case waiting != nil:
 		return w.alsoAwaiting(waiting, explainer, channels)
 	}

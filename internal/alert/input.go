@@ -56,6 +56,8 @@ type Signal struct {
 	Explainers []Explainer
 	// Condition is the fault of a device's part that the signal is about, if any.
 	Condition PartCondition
+	// JustEnabled says that the port of a lost link was shut down until now.
+	JustEnabled bool
 }
 
 // SignalKind is what a signal does to an open alert.

@@ -17,7 +17,7 @@ import (
 
 // Protection is a rule that delays an alert's messages, or its end.
 type Protection struct {
-	Rule  string    `json:"rule" enum:"silence,calendar,dependency,dependency-wait,dependency-recovery,acknowledgement,flapping,group-wait,route-limit,outbox,sender,missing-samples,maintenance"`
+	Rule  string    `json:"rule" enum:"silence,calendar,dependency,dependency-wait,dependency-recovery,acknowledgement,flapping,group-wait,route-limit,outbox,sender,missing-samples,maintenance,planned-work"`
 	Name  string    `json:"name,omitempty" doc:"The silence, calendar, route or node."`
 	Until time.Time `json:"until,omitzero" doc:"Absent if no time ends it."`
 }
@@ -26,6 +26,7 @@ type Protection struct {
 var protectionWords = map[string]struct{ rule, end string }{
 	"silence":             {"silence", "it is removed"},
 	"maintenance":         {"maintenance of node", maintenanceSettles.String() + " after its end"},
+	"planned-work":        {"planned work", "the alert ends"},
 	"calendar":            {"calendar", "it operates again"},
 	"dependency":          {"a dependency", "its cause ends"},
 	"dependency-wait":     {"a dependency's wait", "the parents have been checked"},
@@ -86,6 +87,10 @@ func (p *policy) holds(a *Alert) []Protection {
 		return []Protection{{"silence", a.WithheldBy, p.silenceEnd(a.WithheldBy)}}
 	case a.Hold == holdMaintenance:
 		return []Protection{{"maintenance", a.WithheldBy, p.ahead(p.maintained[a.WithheldBy].Add(maintenanceSettles))}}
+	case a.Hold == holdPlanned && a.Condition == Restart:
+		return []Protection{{Rule: "planned-work"}}
+	case a.Hold == holdPlanned:
+		return []Protection{{"planned-work", "", p.ahead(a.Since.Add(NegotiationTime))}}
 	case a.Hold == holdParentCheck && a.explainerWaitEnd().After(a.waitsSince().Add(p.blockingOf(a).wait)):
 		return []Protection{{"dependency-wait", "", p.ahead(a.explainerWaitEnd())}}
 	case a.Hold == holdParentCheck:

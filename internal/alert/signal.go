@@ -42,8 +42,11 @@ func (s *State) signal(now time.Time, sig Signal) {
 		return
 	}
 	a := s.alertOf(sig)
-	if sig.Source == FromRule && !s.weighEvent(a, now, sig) {
-		return
+	if sig.Source == FromRule {
+		sig.Condition = s.sharedCondition(a, sig)
+		if !s.weighEvent(a, now, sig) {
+			return
+		}
 	}
 	again := sig.Kind == Again && s.v3()
 	if a != nil && sig.Renews {
@@ -166,6 +169,7 @@ func (s *State) begin(now time.Time, sig Signal) {
 		a.Annotations = map[string]string{}
 	}
 	s.update(a, now, sig, opened, false)
+	s.awaitLink(a, now, sig)
 }
 
 func (s *State) refresh(a *Alert, sig Signal) {

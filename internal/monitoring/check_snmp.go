@@ -32,6 +32,7 @@ func declareTable(t *Type, c *Check) {
 	case "system":
 		t.Metrics = []string{"uptime_seconds"}
 		t.identity = FromSNMP
+		t.ShowsRestarts = true
 	case "processes":
 		t.Metrics = []string{"count"}
 	case "cpu":

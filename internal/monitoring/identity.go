@@ -2,13 +2,13 @@ package monitoring
 
 import (
 	"cmp"
-	"net/netip"
 	"slices"
 	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/text/hostname"
 )
 
 // maxInventoryField is in bytes.
@@ -48,18 +48,9 @@ func UpdatedInventory(had, now *futago.Inventory) *futago.Inventory {
 	}
 }
 
-// ShortName returns the first label of a host name, or "" if the name identifies nothing.
-func ShortName(name string) string {
-	short, _, _ := strings.Cut(strings.ToLower(name), ".")
-	if _, err := netip.ParseAddr(name); err == nil || slices.Contains([]string{"localhost", "unknown", "(none)", "<private>"}, short) {
-		return ""
-	}
-	return short
-}
-
 // IdentifyingName returns a sysName as it is compared, or "" if it identifies nothing.
 func IdentifyingName(name string) string {
-	if ShortName(name) == "" {
+	if hostname.Short(name) == "" {
 		return ""
 	}
 	return foldedName(name)
@@ -96,6 +87,8 @@ func HostKeyOf(i *futago.Inventory) string { return cmp.Or(i, &futago.Inventory{
 // Difference is a field in which a device is not the one that a node had.
 type Difference struct{ Field, Had, Now string }
 
+const nameField = "system_name"
+
 // InEngine reports whether the field is the SNMP engine's ID, which some agents generate at each start.
 func (d Difference) InEngine() bool { return d.Field == "engine" }
 
@@ -117,7 +110,7 @@ func itemSaying(outcome Outcome, said *futago.Fact) Item {
 func identityFields(had, now *futago.Inventory) []Difference {
 	had, now = cmp.Or(had, &futago.Inventory{}), cmp.Or(now, &futago.Inventory{})
 	fields := []Difference{
-		{"system_name", IdentifyingName(had.SystemName), foldedName(now.SystemName)},
+		{nameField, IdentifyingName(had.SystemName), foldedName(now.SystemName)},
 		{"serial", had.Serial, now.Serial},
 		{"host_key", had.HostKey, now.HostKey},
 		{"engine", had.Engine, now.Engine},
@@ -125,11 +118,21 @@ func identityFields(had, now *futago.Inventory) []Difference {
 	return slices.DeleteFunc(fields, func(f Difference) bool { return f.Had == "" })
 }
 
+// sameHardware reports whether two inventories have both the same serial number and the same SNMP engine.
+func sameHardware(had, now *futago.Inventory) bool {
+	if had == nil || now == nil || had.Serial == "" || had.Engine == "" {
+		return false
+	}
+	return had.Serial == now.Serial && had.Engine == now.Engine
+}
+
 // OtherDevice compares the fields that both inventories have. Any difference counts, because clones
-// and unconfigured devices share some. An SNMP agent that may have restarted may have a new engine ID.
+// and unconfigured devices share some. An SNMP agent that may have restarted may have a new engine ID,
+// and the same hardware may have a new name.
 func OtherDevice(had, now *futago.Inventory, mayHaveRestarted bool) (_ Difference, differs bool) {
 	for _, f := range identityFields(had, now) {
-		excused := f.InEngine() && mayHaveRestarted
+		isRenamed := f.Field == nameField && sameHardware(had, now)
+		excused := isRenamed || f.InEngine() && mayHaveRestarted
 		if f.Now != "" && f.Now != f.Had && !excused {
 			return f, true
 		}

@@ -11,6 +11,8 @@ import (
 type PortFacts struct {
 	// Description is ifDescr, if that is not the port's name. Syslog messages and traps may use either.
 	Description string `json:"description,omitempty"`
+	// Alias is the description that an administrator has given it.
+	Alias string `json:"alias,omitempty"`
 	// Physical says that it is hardware, which does not come and go.
 	Physical bool `json:"physical,omitempty"`
 	// Chosen says that the monitor's pattern makes it important.
@@ -25,6 +27,8 @@ type PortFacts struct {
 type ShutPort struct {
 	Name  string `json:"name"`
 	Index string `json:"index"`
+	// Description is that of [PortFacts].
+	Description string `json:"description,omitempty"`
 }
 
 func (r Result) shutPorts() []ShutPort {
@@ -37,12 +41,16 @@ func (r Result) shutPorts() []ShutPort {
 // MaxChassis is how many members of a stack or pair a node's identity has.
 const MaxChassis = 16
 
+// maxAlias is in bytes. The leader stores the aliases of all ports of a device in one document.
+const maxAlias = 100
+
 // boundParts enforces the limits of what a result says about a device's parts.
 func (i *Item) boundParts() {
 	i.Index, i.Port.Description = Clip(i.Index, maxName), Clip(i.Port.Description, maxName)
+	i.Port.Alias = Clip(i.Port.Alias, maxAlias)
 	i.Shut, i.Chassis = i.Shut[:min(len(i.Shut), MaxItems)], i.Chassis[:min(len(i.Chassis), MaxChassis)]
 	for n, port := range i.Shut {
-		i.Shut[n] = ShutPort{Clip(port.Name, maxName), Clip(port.Index, maxName)}
+		i.Shut[n] = ShutPort{Clip(port.Name, maxName), Clip(port.Index, maxName), Clip(port.Description, maxName)}
 	}
 	for n, serial := range i.Chassis {
 		i.Chassis[n] = OneLine(serial, maxInventoryField)
@@ -54,6 +62,7 @@ type Port struct {
 	Key         string       `json:"key"`
 	Index       string       `json:"index"`
 	Description string       `json:"description,omitempty"`
+	Alias       string       `json:"alias,omitempty"`
 	Presence    portPresence `json:"presence,omitempty"`
 	// Expected says that it is physical and has been up, so that it must stay.
 	Expected bool `json:"expected,omitempty"`
@@ -102,10 +111,11 @@ func (s *State) FindPort(name, index string) (_ Port, found bool) {
 	return named[0], true
 }
 
-// sighting is an interface in a result. item is nil if it is shut down.
+// sighting is an interface in a result. It has either an item, or is shut down.
 type sighting struct {
 	index string
 	item  *Item
+	shut  *ShutPort
 }
 
 // IdentifyPorts gives the interfaces of a whole result the keys that they have had, in place. It precedes their selection.
@@ -117,11 +127,11 @@ func (s *State) IdentifyPorts(r Result) {
 	seen := make(map[string][]sighting, len(r))
 	for n := range r {
 		name := unnumbered(r[n].Key)
-		seen[name] = append(seen[name], sighting{r[n].Index, &r[n]})
+		seen[name] = append(seen[name], sighting{index: r[n].Index, item: &r[n]})
 	}
 	for _, shut := range r.shutPorts() {
 		name := unnumbered(shut.Name)
-		seen[name] = append(seen[name], sighting{index: shut.Index})
+		seen[name] = append(seen[name], sighting{index: shut.Index, shut: &shut})
 	}
 	known := make(map[string][]*Port, len(s.ports))
 	for i := range s.ports {
@@ -149,6 +159,11 @@ func matchNamesakes(name string, known []*Port, sightings []sighting) (added []P
 			known[n].update(seen)
 		}
 		return nil
+	}
+	if len(known) == 0 && len(sightings) == 1 && sightings[0].shut != nil { // like any port that has never been up
+		port := Port{Key: sightings[0].shut.Name, Quiet: true}
+		port.update(sightings[0])
+		return []Port{port}
 	}
 	byIndex, taken := map[string]*Port{}, map[string]bool{}
 	for _, port := range known {
@@ -182,10 +197,13 @@ func matchNamesakes(name string, known []*Port, sightings []sighting) (added []P
 }
 
 func (p *Port) update(seen sighting) {
-	p.Index, p.Presence = seen.index, portShut
-	if seen.item != nil {
-		p.Presence, p.Description, seen.item.Key = "", seen.item.Port.Description, p.Key
+	p.Index = seen.index
+	if seen.shut != nil {
+		p.Presence, p.Description = portShut, cmp.Or(seen.shut.Description, p.Description)
+		return
 	}
+	p.Presence, p.Description, p.Alias = "", seen.item.Port.Description, seen.item.Port.Alias
+	seen.item.Key = p.Key
 }
 
 // addPorts remembers new ports. One that has the index of a missing port is that port under another name.

@@ -125,6 +125,8 @@ type Item struct {
 	Shut []ShutPort `json:"shut,omitempty"`
 	// Condition is the fault that the item has or is free of, if events can report it too.
 	Condition alert.PartCondition `json:"condition,omitempty"`
+	// AlsoFreeOf is another such fault that a healthy item rules out, as a UPS's normal output does a bypass.
+	AlsoFreeOf alert.PartCondition `json:"also_free_of,omitempty"`
 	// Empty says that the check ran and has no data because it found no items.
 	Empty bool `json:"empty,omitempty"`
 	// Incomplete lists the metrics in Values of which another value was unreadable or cut off.

@@ -105,6 +105,8 @@ type Type struct {
 	summaryKey string
 	// ListsPorts says that its items are the interfaces of a device, and ListsSensors that they are its other parts.
 	ListsPorts, ListsSensors bool
+	// ShowsRestarts says that its only item warns of a device's restart.
+	ShowsRestarts bool
 	// diskSource identifies how it finds file systems.
 	diskSource string
 	// measuresPath says that its only item is a path, which need not be a mount point.

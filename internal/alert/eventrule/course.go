@@ -64,6 +64,7 @@ func (s *State) Apply(h Hit) (effect string) {
 		return s.apply(h)
 	}
 	s.notePlace(&h)
+	s.noteShutdown(&h)
 	switch {
 	case h.NoData:
 		return s.applyGap(h)

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/text/hostname"
 )
 
 // relayedHostsVersion is the cluster version from which a subject can have a host.
@@ -46,8 +47,7 @@ func (s *Set) isSystemName(host string, node futago.FacilityID) bool {
 	if n.Inventory == nil {
 		return false
 	}
-	short, _, _ := strings.Cut(n.Inventory.SystemName, ".")
-	return strings.EqualFold(host, n.Inventory.SystemName) || strings.EqualFold(host, short)
+	return strings.EqualFold(host, n.Inventory.SystemName) || strings.EqualFold(host, hostname.Short(n.Inventory.SystemName))
 }
 
 // isAddress reports whether the node or host of a subject is a sender's address.

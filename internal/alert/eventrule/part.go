@@ -3,6 +3,7 @@ package eventrule
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/futago/futago"
@@ -18,13 +19,22 @@ const (
 	Link      Condition = "link"
 	Sensor    Condition = "sensor"
 	OnBattery Condition = "on-battery"
+	Restart   Condition = "restart"
+	BGP       Condition = "bgp"
+	OSPF      Condition = "ospf"
 )
+
+var conditions = []string{string(Link), string(Sensor), string(OnBattery), string(Restart), string(BGP), string(OSPF)}
 
 // Port is what the monitors know of a node's interface.
 type Port struct {
 	Name string
+	// Alias is the description that an administrator has given it.
+	Alias string
 	// Quiet says that every monitor leaves it out, or raises no alert for its link.
 	Quiet bool
+	// Shut says that the latest poll has found it shut down.
+	Shut bool
 }
 
 // PortFinder finds a node's interface by its name, its ifIndex, or both.
@@ -33,10 +43,10 @@ type PortFinder func(node futago.FacilityID, name, index string) (_ Port, found 
 func (r *Rule) validateCondition() error {
 	switch {
 	case r.Condition == "" && r.Part == "":
-	case r.Part != "" && r.Condition != Link && r.Condition != Sensor:
-		return errors.New("part: needs the condition link or sensor")
-	case r.Condition != Link && r.Condition != Sensor && r.Condition != OnBattery:
-		return inputfact.Unlisted("condition", string(r.Condition), []string{string(Link), string(Sensor), string(OnBattery)})
+	case r.Part != "" && (r.Condition == "" || r.Condition == OnBattery || r.Condition == Restart):
+		return errors.New("part: needs the condition link, sensor, bgp or ospf")
+	case !slices.Contains(conditions, string(r.Condition)):
+		return inputfact.Unlisted("condition", string(r.Condition), conditions)
 	case r.Condition == Sensor && r.Part == "":
 		return errors.New("part: is required for a sensor, such as 1.3.6.1.4.1.32473.2.1.3.${key}")
 	case r.Priority == alert.Info:
@@ -52,9 +62,16 @@ func (s *Set) findPort(node futago.FacilityID, name, index string) (_ Port, foun
 	return s.config.Ports(node, name, index)
 }
 
-// nameCondition says which condition of a polled part a hit is about. It mutes the fault of a quiet port.
+// nameCondition says which condition of a device's part a hit is about.
 func (s *Set) nameCondition(h *Hit, node futago.FacilityID, v variables) {
-	if h.rule.Condition == "" || h.Host != "" { // a relayed host is not the node that is polled
+	if h.rule.Condition == "" {
+		return
+	}
+	if v.SNMP != nil && h.Detail == v.Message {
+		h.Detail = v.text // with the names of its variables
+	}
+	h.shutsPort = h.rule.Condition == Link && h.clears && v.reportsShutdown()
+	if h.Host != "" { // a relayed host is not the node that is polled
 		return
 	}
 	part := h.Key
@@ -64,19 +81,37 @@ func (s *Set) nameCondition(h *Hit, node futago.FacilityID, v variables) {
 	switch h.rule.Condition {
 	case OnBattery:
 		h.Condition = alert.OnBattery
+	case Restart:
+		h.Condition = alert.Restart
+	case BGP, OSPF:
+		if strings.TrimSpace(part) != "" {
+			h.Condition = alert.NeighbourDown(string(h.rule.Condition), part)
+		}
 	case Sensor:
 		oid, err := s.config.Names.Resolve(strings.TrimPrefix(part, "."))
 		if err == nil && !strings.HasSuffix(oid, ".") {
 			h.Condition = alert.SensorFault(oid)
 		}
 	case Link:
-		name, index := v.portOf(part)
-		port, _ := s.findPort(node, name, index)
-		h.muted = port.Quiet && h.wins()
-		name = cmp.Or(port.Name, name)
-		if name != "" && !port.Quiet {
-			h.Condition = alert.LinkDown(name)
-		}
+		s.nameLink(h, node, v, part)
+	}
+}
+
+// nameLink adds what polls know of its port to a hit. It mutes the fault of a quiet port.
+func (s *Set) nameLink(h *Hit, node futago.FacilityID, v variables, part string) {
+	name, index := v.portOf(part)
+	port, _ := s.findPort(node, name, index)
+	name = cmp.Or(port.Name, name)
+	if name != "" && !port.Quiet {
+		h.Condition = alert.LinkDown(name)
+	}
+	if !h.wins() {
+		return
+	}
+	h.muted, h.JustEnabled = port.Quiet, port.Shut
+	alias := cmp.Or(v.get("ifAlias"), port.Alias)
+	if alias != "" && !strings.Contains(h.Message, ": "+alias) {
+		h.Message += ": " + alias
 	}
 }
 

@@ -35,8 +35,8 @@ type Rule struct {
 	Message     string            `json:"message,omitempty" doc:"A template. Default: the event's text."`
 	Detail      string            `json:"detail,omitzero" since:"3" doc:"A template for text below the message, such as the original line."`
 	Recovery    string            `json:"recovery,omitzero" since:"8" doc:"A template for the message of clear. Default: that event's text."`
-	Condition   Condition         `json:"condition,omitzero" since:"8" enum:"link,sensor,on-battery" doc:"What a poll of the node also reports. The event and the poll then share one message and one recovery."`
-	Part        string            `json:"part,omitzero" since:"8" doc:"A template for the port's name or index, or for the OID of the sensor's state. Default: the key."`
+	Condition   Condition         `json:"condition,omitzero" since:"8" enum:"link,sensor,on-battery,restart,bgp,ospf" doc:"What a poll of the node or another rule also reports. Their alerts then share one message and one recovery."`
+	Part        string            `json:"part,omitzero" since:"8" doc:"A template for the port's name or index, the OID of the sensor's state, or the neighbour's addresses. Default: the key."`
 	Threshold   *Threshold        `json:"threshold,omitempty"`
 	Count       *Count            `json:"count,omitempty"`
 	Absent      futago.Duration   `json:"absent,omitempty" doc:"Raise when no event has matched for this long."`

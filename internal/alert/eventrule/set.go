@@ -148,6 +148,8 @@ type Hit struct {
 	endsKeyless bool
 	// muted says that the fault is that of a port whose link raises no alert.
 	muted bool
+	// shutsPort says that the recovery is the shutdown of a port.
+	shutsPort bool
 }
 
 // wins reports whether the hit hides the event from later rules of its rule set.

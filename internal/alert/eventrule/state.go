@@ -56,6 +56,8 @@ type State struct {
 	places    recent[source, []alert.Subject]
 	joined    map[alert.Subject][]alert.Subject
 	namesakes namesakes
+	// shutdowns is by node, host and port.
+	shutdowns recent[alert.Subject, shutdown]
 	// recalling says that hits change no alert and no tally; see [State.Recall].
 	recalling bool
 	refusals  map[futago.FacilityID]*refusal

@@ -14,6 +14,16 @@ var (
 		English:  "the UPS no longer runs on battery",
 		Japanese: "UPS はバッテリー運転を終了しました",
 	})
+	NeighbourUp = fact.Declare(fact.Kind{
+		Code: "neighbour-up", Params: "protocol neighbour",
+		English:  "the {protocol} neighbour {neighbour} is up again",
+		Japanese: "{protocol} ネイバー {neighbour} は復旧しました",
+	})
+	RunsAfterRestart = fact.Declare(fact.Kind{
+		Code:     "runs-after-restart",
+		English:  "the device is running normally after the restart",
+		Japanese: "機器は再起動後、正常に稼働しています",
+	})
 	TestsBattery = fact.Declare(fact.Kind{
 		Code:     "tests-battery",
 		English:  "the UPS tests its battery",

@@ -170,7 +170,7 @@ func (s *snmpCheck) evaluate(search *compiled.Search, now time.Time, reading snm
 			r = s.appendStorage(r, row, available)
 		case "interfaces":
 			if row.text(ifAdminStatus) == statusDown {
-				shut = append(shut, monitoring.ShutPort{Name: portName(row), Index: index})
+				shut = append(shut, monitoring.ShutPort{Name: portName(row), Index: index, Description: portDescription(row)})
 			} else {
 				r = append(r, s.port(search, now, row))
 			}

@@ -41,6 +41,14 @@ type speedDoubt struct {
 
 func portName(row snmpRow) string { return cmp.Or(row.text(ifName), row.text(ifDescr), row.index) }
 
+// portDescription returns ifDescr, unless that is the port's name.
+func portDescription(row snmpRow) string {
+	if description := row.text(ifDescr); description != portName(row) {
+		return description
+	}
+	return ""
+}
+
 func isUp(row snmpRow) bool {
 	return slices.Contains([]string{statusUp, statusUnknown, statusDormant}, row.text(ifOperStatus))
 }

@@ -31,12 +31,6 @@ const (
 	surveyInterval = 15 * time.Minute
 	// neighbourTime is how long after its link has come up a neighbour may take to announce itself.
 	neighbourTime = 3 * time.Minute
-	// A port is important once it has been up for lastingTime, or if it came up within bootTime of its device's start.
-	lastingTime = 7 * 24 * time.Hour
-	bootTime    = 10 * time.Minute
-	// ticksWrap is when sysUpTime starts again.
-	ticksWrap = 1 << 32
-	tick      = 10 * time.Millisecond
 )
 
 // surveyed returns the objects that change rarely, and that only some checks read.
@@ -54,6 +48,7 @@ type portSurvey struct {
 	// next is when the next survey is due. Until repeatUntil, every check makes one.
 	next, repeatUntil time.Time
 	ports             map[string]surveyedPort // by index
+	standings         standings
 }
 
 type surveyedPort struct {
@@ -67,11 +62,8 @@ func (v *portSurvey) isDue(now time.Time) bool {
 
 // factsOf says nothing about a port that is newer than the survey.
 func (v *portSurvey) factsOf(row snmpRow) (facts monitoring.PortFacts) {
-	name := portName(row)
-	if description := row.text(ifDescr); description != name {
-		facts.Description = description
-	}
-	if port := v.ports[row.index]; port.name == name {
+	facts.Description, facts.Alias = portDescription(row), row.text(ifAlias)
+	if port := v.ports[row.index]; port.name == portName(row) {
 		facts.Physical, facts.Important = port.physical, port.important
 	}
 	return facts
@@ -87,6 +79,7 @@ func (v *portSurvey) update(now time.Time, reading snmp.Reading, choosesLinks bo
 		case port.up != isUp(row):
 			port.up = !port.up
 			v.ports[index] = port
+			v.standings.noteChange(row)
 			if port.up && choosesLinks && !port.important {
 				v.repeatUntil = now.Add(neighbourTime)
 			}
@@ -110,8 +103,9 @@ func (v *portSurvey) update(now time.Time, reading snmp.Reading, choosesLinks bo
 	}
 	allMatter := !isSwitch(reading, physical) || len(reading[ifLastChange]) == 0
 	uplinks := uplinksOf(reading)
+	v.standings.update(now, reading)
 	for index, port := range v.ports {
-		port.important = allMatter || port.up && (uplinks[index] || hasLasted(snmpRow{reading, index}))
+		port.important = allMatter || port.up && (uplinks[index] || v.standings.hasLasted(snmpRow{reading, index}))
 		v.ports[index] = port
 	}
 }
@@ -148,15 +142,6 @@ func isSwitch(reading snmp.Reading, physicalPorts int) bool {
 		return false
 	}
 	return services&layer3 == 0 || physicalPorts >= fewestPorts
-}
-
-// hasLasted reports whether a port has had its state for long, or since its device started.
-func hasLasted(row snmpRow) bool {
-	changed, uptime := row.number(ifLastChange), snmpRow{Reading: row.Reading}.number(sysUpTime)
-	if changed > uptime {
-		uptime += ticksWrap
-	}
-	return changed <= float64(bootTime/tick) || uptime-changed >= float64(lastingTime/tick)
 }
 
 // uplinksOf returns the indexes of the ports whose LLDP neighbour is a network device, and no telephone.

@@ -101,3 +101,57 @@ func TestRejectedSNMPUser(t *testing.T) {
 		t.Errorf("got %+v", r)
 	}
 }
+
+// uptimeHistory polls a switch with one port, whose link came up some time after the device's start.
+type uptimeHistory struct {
+	check snmpCheck
+	now   time.Time
+}
+
+func (h *uptimeHistory) isImportant(passed, uptime, cameUp time.Duration, state, megabits string) bool {
+	h.now = h.now.Add(passed)
+	ticks := func(d time.Duration) string { return fmt.Sprint(int64(d / tick)) }
+	r := h.check.evaluate(compiled.Brief(), h.now, snmp.Reading{
+		sysObjectID: nil, sysServices: {"": {Text: "2"}}, sysUpTime: {"": {Text: ticks(uptime)}},
+		ifOperStatus: {"1": {Text: state}}, ifLastChange: {"1": {Text: ticks(cameUp)}}, ifHighSpeed: {"1": {Text: megabits}},
+	})
+	return r[0].Port.Important
+}
+
+func TestStandingOfAPort(t *testing.T) {
+	const day, minute = 24 * time.Hour, time.Minute
+	type poll struct {
+		passed, uptime, cameUp time.Duration
+		state                  string
+	}
+	for name, c := range map[string]struct {
+		megabits string
+		polls    []poll
+		want     bool
+	}{
+		"a PC since yesterday's reboot": {"1000", []poll{{0, day, minute, statusUp}}, false},
+		"a PC since Friday's reboot":    {"1000", []poll{{0, 3*day + 8*time.Hour, minute, statusUp}}, false},
+		"since a start five days ago":   {"1000", []poll{{0, 5 * day, minute, statusUp}}, true},
+		"five days, but not since then": {"1000", []poll{{0, 6 * day, day, statusUp}}, false},
+		"10 Gbit/s since the reboot":    {"10000", []poll{{0, time.Hour, minute, statusUp}}, true},
+		"seven days around a reboot": {"1000", []poll{
+			{0, 30 * day, 24 * day, statusUp}, {20 * minute, minute, 0, statusDown}, {minute, 2 * minute, 2 * minute, statusUp},
+			{2 * day, 2*day + 2*minute, 2 * minute, statusUp},
+		}, true},
+		"five days around a reboot": {"1000", []poll{
+			{0, 30 * day, 27 * day, statusUp}, {time.Hour, 30 * minute, minute, statusUp}, {2 * day, 2*day + 30*minute, minute, statusUp},
+		}, false},
+		"switched off before the reboot": {"1000", []poll{
+			{0, 30 * day, 24 * day, statusUp}, {minute, 30*day + minute, 30 * day, statusDown}, {3 * day, 2 * day, minute, statusUp},
+		}, false},
+	} {
+		h := uptimeHistory{snmpCheck{SNMP: monitoringtest.Parse(t, "snmp: {table: interfaces, links: important}").SNMP}, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)}
+		got := false
+		for _, p := range c.polls {
+			got = h.isImportant(p.passed, p.uptime, p.cameUp, p.state, c.megabits)
+		}
+		if got != c.want {
+			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}

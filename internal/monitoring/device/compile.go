@@ -185,9 +185,16 @@ func (b *builder) state(out *source, s *State) (err error) {
 	}
 	out.labels = map[string]label{}
 	for _, kind := range []struct {
-		labels  map[string]string
-		outcome monitoring.Outcome
-	}{{s.OK, ""}, {s.Warning, monitoring.Degraded}, {s.Critical, monitoring.Failed}, {s.Absent, monitoring.Down}} {
+		labels    map[string]string
+		outcome   monitoring.Outcome
+		isNeutral bool
+	}{
+		{labels: s.OK},
+		{labels: s.Warning, outcome: monitoring.Degraded},
+		{labels: s.Critical, outcome: monitoring.Failed},
+		{labels: s.Absent, outcome: monitoring.Down},
+		{labels: s.Neutral, isNeutral: true},
+	} {
 		if len(kind.labels) > maxEntries {
 			return invalidf("state: a list has more than %d values", maxEntries)
 		}
@@ -195,7 +202,7 @@ func (b *builder) state(out *source, s *State) (err error) {
 			if _, twice := out.labels[strings.ToLower(v)]; twice {
 				return invalidf("state: the value %.64q has two labels", v)
 			}
-			out.labels[strings.ToLower(v)] = label{text: cmp.Or(text, v), outcome: kind.outcome}
+			out.labels[strings.ToLower(v)] = label{text: cmp.Or(text, v), outcome: kind.outcome, isNeutral: kind.isNeutral}
 		}
 	}
 	if len(s.OK) == 0 {

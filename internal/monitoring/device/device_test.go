@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device/snmpagent"
+	"github.com/futago/futago/internal/monitoring/monitoringtest"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/yamljson"
 )
@@ -333,6 +334,34 @@ func TestConditionsOfAUPSOutput(t *testing.T) {
 		result, err := (&Reader{Table: Sensors}).Read(t.Context(), setOf(t, ""), variables(device), noon)
 		if err != nil || !slices.ContainsFunc(result, func(i monitoring.Item) bool { return i.Condition == want }) {
 			t.Errorf("%s: got %+v, %v; want the condition %s", device, result, err, want)
+		}
+	}
+}
+
+func TestHealthyStatesRuleOutEvents(t *testing.T) {
+	const source = "1.3.6.1.2.1.33.1.4.1.0"
+	for state, want := range map[string]alert.PartCondition{"3": alert.SensorFault(source), "4": "", "5": ""} {
+		result, err := (&Reader{Table: Sensors}).Read(t.Context(), setOf(t, ""), variables(source+"="+state), noon)
+		if err != nil || result[0].AlsoFreeOf != want {
+			t.Errorf("the output source %s: got %+v, %v", state, result, err)
+		}
+	}
+	result, err := (&Reader{Table: System}).Read(t.Context(), setOf(t, ""), variables("M.1.3.0=6000"), noon)
+	if err != nil || result[0].Outcome != monitoring.Degraded || result[0].Condition != alert.Restart {
+		t.Errorf("a minute after the start: got %+v, %v", result, err)
+	}
+}
+
+func TestUnknownSupplyLevelRaisesNothing(t *testing.T) {
+	policy := monitoring.NewPolicy(monitoringtest.Parse(t, "snmp: {table: sensors}"))
+	for _, levels := range []string{"-2", "50 -2 -1 -3 50"} {
+		var state monitoring.State
+		reader, set := &Reader{Table: Sensors}, setOf(t, "")
+		for level := range strings.FieldsSeq(levels) {
+			result, err := reader.Read(t.Context(), set, variables("M.43.11.1.1.6.1.1=Black; M.43.11.1.1.8.1.1=100; M.43.11.1.1.9.1.1="+level), noon)
+			if changes := state.Observe(policy, result); err != nil || len(changes) > 0 {
+				t.Errorf("at %s of %s: got %+v, %v", level, levels, changes, err)
+			}
 		}
 	}
 }

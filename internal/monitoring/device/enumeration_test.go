@@ -95,6 +95,7 @@ func TestStatesThatDevicesKnow(t *testing.T) {
 		"E.318.1.1.1.4.1.1.0=3; E.318.1.1.1.7.2.3.0=4":                          "Output [] battery test; Self-test [] in progress",
 		"E.318.1.1.1.4.1.1.0=3; E.318.1.1.1.4.2.3.0=30; E.318.1.1.1.2.2.1.0=90": "Battery [charge_percent=90]; Output failed [load_percent=30] on battery; the charge is 90%; the load is 30%",
 		toner + "M.43.11.1.1.9.1.1=2":                                           "Black degraded [level_percent=2] low; the level is 2%",
+		toner + "M.43.11.1.1.9.1.1=-2":                                          "Black [] the printer does not know the level",
 		toner + "M.43.11.1.1.9.1.1=-3":                                          "Black [] available",
 		toner + "M.43.11.1.1.9.1.1=0; M.43.11.1.1.4.1.1=4":                      "Black degraded [level_percent=0] full; the level is 0%",
 		printer + "40 00":                                                       "Printer 1 degraded [] no paper",

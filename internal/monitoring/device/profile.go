@@ -69,6 +69,7 @@ type State struct {
 	Warning  map[string]string `json:"warning,omitempty"`
 	Critical map[string]string `json:"critical,omitempty"`
 	Absent   map[string]string `json:"absent,omitempty" doc:"An empty slot: a failure only if the part was there before."`
+	Neutral  map[string]string `json:"neutral,omitzero" since:"8" doc:"Neither healthy nor a fault: the sensor is not monitored meanwhile."`
 	// OnBattery joins the alert with those of the rules whose condition is on-battery.
 	OnBattery   string            `json:"on_battery,omitzero" since:"8" doc:"The value that says that a UPS has lost its input power."`
 	BatteryTest string            `json:"battery_test,omitzero" since:"8" doc:"The value that says that a UPS tests its battery. Its events of running on battery then notify nobody."`

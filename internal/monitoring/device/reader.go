@@ -249,11 +249,22 @@ func (v *visit) take(s *source, r row) {
 		if s.summary {
 			v.summaries = append(v.summaries, len(v.items))
 		}
-		if s.stateColumn != "" && item.Condition == "" { // a UPS's output has its own, except for a fault such as a bypass
-			oid, _ := v.numeric(s.stateOID()) // the column has been read
-			item.Condition = alert.SensorFault(strings.TrimSuffix(oid+"."+r.index, "."))
-		}
+		v.nameCondition(&item, s, r)
 		v.items, v.indexes = append(v.items, item), append(v.indexes, r.index)
+	}
+}
+
+// nameCondition names the fault of an item's state for events. A UPS's output may have a condition already.
+func (v *visit) nameCondition(item *monitoring.Item, s *source, r row) {
+	if s.stateColumn == "" {
+		return
+	}
+	oid, _ := v.numeric(s.stateOID()) // the column has been read
+	fault := alert.SensorFault(strings.TrimSuffix(oid+"."+r.index, "."))
+	if item.Condition == "" {
+		item.Condition = fault
+	} else if item.Outcome == "" {
+		item.AlsoFreeOf = fault
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device/snmpagent"
 )
@@ -134,6 +135,7 @@ func (u *uptime) read(agent snmpagent.Agent, now time.Time, inventory Inventory)
 	}
 	u.last, u.at = up, now
 	item := monitoring.Item{Message: inventory.String(), Inventory: (*futago.Inventory)(&inventory), AgentUptime: new(futago.Duration(agentUp))}.With("uptime_seconds", up.Truncate(time.Second).Seconds())
+	item.Condition = alert.Restart
 	if up < rebootWarning || now.Sub(u.noticed) < rebootWarning {
 		item.Outcome = monitoring.Degraded
 		item.Message = strings.TrimSuffix(fmt.Sprintf("the device restarted %s ago; %s", up.Truncate(time.Second), item.Message), "; ")

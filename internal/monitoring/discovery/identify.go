@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
+	"github.com/futago/futago/internal/text/hostname"
 	"github.com/futago/futago/repository"
 )
 
@@ -49,7 +50,7 @@ func merge(hosts []sweep.FoundHost) (list []*candidate) {
 	}
 	first, byKey := map[Target]*candidate{}, map[keyed]*candidate{}
 	for _, h := range hosts {
-		key := keyed{h.Via, monitoring.ShortName(h.Name), monitoring.HostKeyOf(h.Inventory)}
+		key := keyed{h.Via, hostname.Short(h.Name), monitoring.HostKeyOf(h.Inventory)}
 		same := byKey[key]
 		for _, a := range h.Addresses {
 			if c := first[Target{a, h.Via}]; c != nil && c.Name == h.Name && slices.Contains(c.Addresses, h.Address) {
@@ -126,7 +127,7 @@ func newMatcher(x *repository.Index, agents []futago.AgentStatus) matcher {
 			m.byAddress[a] = append(m.byAddress[a], n)
 		}
 		for _, name := range append([]string{string(n.ID)}, n.HostNames...) {
-			if short := monitoring.ShortName(name); short != "" {
+			if short := hostname.Short(name); short != "" {
 				m.byName[short] = append(m.byName[short], n)
 			}
 		}
@@ -156,7 +157,7 @@ func (m matcher) devices(hosts []sweep.FoundHost) []*candidate {
 
 // match returns the node whose address or name the device has, unless that had another device.
 func (m matcher) match(c *candidate) (found *futago.Node) {
-	named := m.byName[monitoring.ShortName(c.Name)]
+	named := m.byName[hostname.Short(c.Name)]
 	for _, a := range c.answered {
 		for _, n := range m.byAddress[a] {
 			if c.differsFrom(n) {
@@ -202,7 +203,7 @@ func (p *proposer) identify(hosts []sweep.FoundHost) {
 	}
 	nodes := p.locate(m, devices)
 	for _, c := range devices {
-		namesakes[monitoring.ShortName(c.Name)]++
+		namesakes[hostname.Short(c.Name)]++
 	}
 	for _, c := range devices {
 		n := nodes[c]
@@ -215,7 +216,7 @@ func (p *proposer) identify(hosts []sweep.FoundHost) {
 		case displaces: // it may be a replacement, which must keep the node's monitors and history
 			continue
 		default:
-			short := monitoring.ShortName(c.Name)
+			short := hostname.Short(c.Name)
 			c.node = p.newNode(c, namesakes[short] == 1 && m.byName[short] == nil, taken)
 			p.noteTwins(c, m)
 		}
@@ -233,7 +234,7 @@ func (p *proposer) noteTwins(c *candidate, m matcher) {
 			p.note("have the address of a node with another relay; if that is the same host, skip them and correct its via", fmt.Sprintf("%s (%s)", c.node.ID, n.ID))
 		}
 	}
-	for _, n := range slices.Compact(slices.Clone(m.byName[monitoring.ShortName(c.Name)])) {
+	for _, n := range slices.Compact(slices.Clone(m.byName[hostname.Short(c.Name)])) {
 		if !c.differsFrom(n) {
 			p.note("have the name of a node, so the two may be one; if so, skip them and correct its address", fmt.Sprintf("%s (%s)", c.node.ID, n.ID))
 		}
@@ -251,7 +252,7 @@ func slug(text string, limit int) string {
 
 func (p *proposer) newNode(c *candidate, uniqueName bool, taken map[futago.FacilityID]bool) futago.Node {
 	const maxID = 58 // which leaves room for a number
-	short, address := monitoring.ShortName(c.Name), slug(c.Address.String(), maxID)
+	short, address := hostname.Short(c.Name), slug(c.Address.String(), maxID)
 	n := futago.Node{
 		ID: futago.FacilityID(slug(short, maxID)), Description: c.Description, Platform: c.Platform, Addresses: c.answered[:min(len(c.answered), maxAddresses)], Via: c.Via,
 	}

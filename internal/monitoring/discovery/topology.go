@@ -10,8 +10,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
+	"github.com/futago/futago/internal/text/hostname"
 )
 
 // topology has the LLDP neighbours of each device. A link counts if either end reports it.
@@ -24,7 +24,7 @@ func newTopology(devices []*candidate) topology {
 	}
 	index := map[key][]*candidate{}
 	for _, c := range devices {
-		for _, k := range []key{{c.Via, c.Chassis, ""}, {c.Via, "", monitoring.ShortName(c.Name)}, {c.Via, "", strings.ToLower(c.Name)}} {
+		for _, k := range []key{{c.Via, c.Chassis, ""}, {c.Via, "", hostname.Short(c.Name)}, {c.Via, "", strings.ToLower(c.Name)}} {
 			if k.chassis+k.name != "" && !slices.Contains(index[k], c) {
 				index[k] = append(index[k], c)
 			}
@@ -33,7 +33,7 @@ func newTopology(devices []*candidate) topology {
 	t := topology{}
 	for _, c := range devices {
 		for _, n := range c.Neighbours {
-			for _, k := range []key{{c.Via, n.Chassis, ""}, {c.Via, "", strings.ToLower(n.Name)}, {c.Via, "", monitoring.ShortName(n.Name)}} {
+			for _, k := range []key{{c.Via, n.Chassis, ""}, {c.Via, "", strings.ToLower(n.Name)}, {c.Via, "", hostname.Short(n.Name)}} {
 				if len(index[k]) != 1 {
 					continue
 				}
@@ -109,7 +109,7 @@ func (p *proposer) rootsOf(t topology, network []*candidate, stored map[string]a
 		},
 		func(c *candidate) bool {
 			return slices.ContainsFunc(c.Neighbours, func(n sweep.Neighbour) bool {
-				return monitoring.ShortName(n.Name) != "" && slices.ContainsFunc(p.scan.Probers, func(name string) bool { return monitoring.ShortName(name) == monitoring.ShortName(n.Name) })
+				return hostname.Short(n.Name) != "" && slices.ContainsFunc(p.scan.Probers, func(name string) bool { return hostname.Short(name) == hostname.Short(n.Name) })
 			})
 		},
 	} {

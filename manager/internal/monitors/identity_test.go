@@ -173,9 +173,9 @@ func TestSimIdentityNeedsAMatch(t *testing.T) {
 			uptime               time.Duration
 			want                 string
 		}{
-			{"core.osaka.example.com", "S1", "e1", time.Hour, other},
-			{"core", "S1", "e1", time.Hour, other},
-			{"localhost", "S1", "e1", time.Hour, other},
+			{"core.osaka.example.com", "S1", "e2", 0, other},
+			{"core", "", "e1", time.Hour, other},
+			{"localhost", "S1", "", time.Hour, other},
 			{"", "", "", time.Hour, unverified},
 			{own.SystemName, "", "e2", 0, unverified},
 			{own.SystemName, "S1", "e2", 3 * time.Minute, other},
@@ -211,6 +211,19 @@ func TestSimIdentityNeedsAMatch(t *testing.T) {
 		s.Transfer()
 		time.Sleep(12 * time.Second)
 		a.expect("after accepting that", healthy)
+	})
+}
+
+func TestSimRenamedDeviceStaysItsNode(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		a := newAddress(s, oldDevice("core", "S1", "e1", "k"))
+		renamed := oldDevice("tokyo-core", "S1", "e1", "k")
+		a.show(renamed, nil)
+		a.expect("after the rename", "ok ok ok")
+		if a.stored() != renamed.Inventory || len(ops.Accepted()) > 0 {
+			s.Errorf("the node has %+v, and the messages are %+v", a.stored(), ops.Accepted())
+		}
 	})
 }
 
@@ -305,7 +318,7 @@ func (w *takeovers) verify() {
 
 func (w *takeovers) step() {
 	const generatingEngines = 3 // the first devices
-	switch w.Rand.IntN(7) {
+	switch w.Rand.IntN(8) {
 	case 0:
 		w.present = w.Rand.IntN(len(w.devices))
 	case 1:
@@ -333,6 +346,11 @@ func (w *takeovers) step() {
 			}
 		}
 		w.Heal()
+	case 7:
+		isRecognised := w.isOwner(monitoring.FromSNMP) && w.manners[monitoring.FromSNMP] == answers && len(w.seen) == 0
+		if isRecognised {
+			w.devices[w.present].SystemName += "x"
+		}
 	}
 }
 

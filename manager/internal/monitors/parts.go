@@ -18,8 +18,8 @@ import (
 const (
 	// eventPollGap is the least time between the polls of one monitor that events cause.
 	eventPollGap = 15 * time.Second
-	// batteryPollGap replaces it for events of running on battery, whose alerts wait for the poll.
-	batteryPollGap = 3 * time.Second
+	// awaitedPollGap replaces it for events whose alerts wait for the poll.
+	awaitedPollGap = 3 * time.Second
 	// maxEvents is how many conditions of one node await a poll.
 	maxEvents = 2 * monitoring.MaxItems
 )
@@ -40,11 +40,16 @@ type eventPolls struct {
 	gap time.Duration
 }
 
-// findPartPollers returns the instances that list each node's ports or sensors.
+// pollsParts reports whether an instance shows conditions that events report too.
+func (in *instance) pollsParts() bool {
+	return in.policy.Kind.ListsPorts || in.policy.Kind.ListsSensors || in.policy.Kind.ShowsRestarts
+}
+
+// findPartPollers returns the instances that poll the parts of each node.
 func (c *config) findPartPollers() map[futago.FacilityID][]*instance {
 	found := map[futago.FacilityID][]*instance{}
 	for _, in := range c.instances {
-		if in.policy.Kind.ListsPorts || in.policy.Kind.ListsSensors {
+		if in.pollsParts() {
 			found[in.node] = append(found[in.node], in)
 		}
 	}
@@ -56,7 +61,10 @@ func (in *instance) polls(c alert.PartCondition) bool {
 	if _, isLink := c.Port(); isLink {
 		return in.policy.Kind.ListsPorts
 	}
-	return in.policy.Kind.ListsSensors
+	if c == alert.Restart {
+		return in.policy.Kind.ShowsRestarts
+	}
+	return c.IsSensor() && in.policy.Kind.ListsSensors
 }
 
 // selected returns the items of a whole result that an instance judges.
@@ -87,7 +95,7 @@ func (e *Engine) FindPort(node futago.FacilityID, name, index string) (port even
 	for _, in := range c.partPollers()[node] {
 		known, isKnown := in.state.FindPort(name, index)
 		if isKnown && (!found || port.Quiet) {
-			port, found = eventrule.Port{Name: known.Key, Quiet: known.Quiet}, true
+			port, found = eventrule.Port{Name: known.Key, Alias: known.Alias, Quiet: known.Quiet, Shut: known.IsShut()}, true
 		}
 	}
 	return port, found
@@ -95,7 +103,7 @@ func (e *Engine) FindPort(node futago.FacilityID, name, index string) (port even
 
 // NoteEvents takes the committed signals of rules, and has the parts polled that they are about.
 func (e *Engine) NoteEvents(signals []alert.Signal) {
-	if !slices.ContainsFunc(signals, func(s alert.Signal) bool { return s.Condition != "" }) {
+	if !slices.ContainsFunc(signals, func(s alert.Signal) bool { return s.Condition.IsPolled() }) {
 		return
 	}
 	e.mu.Lock()
@@ -103,7 +111,7 @@ func (e *Engine) NoteEvents(signals []alert.Signal) {
 	c, now := e.config.Load(), e.env.Now()
 	for i := range signals {
 		s, node := &signals[i], futago.FacilityID(signals[i].Node)
-		if s.Condition == "" || c != nil && !c.hasNode(node) {
+		if !s.Condition.IsPolled() || c != nil && !c.hasNode(node) {
 			continue
 		}
 		if e.events[node] == nil || len(e.events[node]) >= maxEvents {
@@ -127,8 +135,8 @@ func (e *Engine) requestPolls(c *config, node futago.FacilityID, condition alert
 		if in.polls(condition) {
 			in.eventPolls.atOnce, in.eventPolls.after = true, time.Now().Add(alert.CacheTime+time.Second)
 			in.eventPolls.gap = eventPollGap
-			if condition == alert.OnBattery {
-				in.eventPolls.gap = batteryPollGap
+			if condition.AwaitsPoll() {
+				in.eventPolls.gap = awaitedPollGap
 			}
 			e.pollForEvents(c, in)
 		}
@@ -157,7 +165,7 @@ func (e *Engine) pollForEvents(c *config, in *instance) {
 // and the signals that end their alerts. The caller holds mu.
 func (e *Engine) weighEvents(in *instance, at time.Time, r monitoring.Result) (_ monitoring.Result, ends []alert.Signal) {
 	events := e.events[in.node]
-	if len(events) == 0 || !in.policy.Kind.ListsPorts && !in.policy.Kind.ListsSensors || !answered(r) {
+	if len(events) == 0 || !in.pollsParts() || !answered(r) {
 		return r, nil
 	}
 	r = slices.Clone(r)
@@ -202,7 +210,7 @@ func (in *instance) itemsOf(c alert.PartCondition, r monitoring.Result) (items [
 		port, _ = in.state.FindPort(name, "")
 	}
 	for n := range r {
-		if isLink && port.Key != "" && r[n].Key == port.Key || r[n].Condition == c {
+		if isLink && port.Key != "" && r[n].Key == port.Key || r[n].Condition == c || r[n].AlsoFreeOf == c {
 			items = append(items, &r[n])
 		}
 	}
@@ -214,7 +222,7 @@ func testsBattery(item monitoring.Item) bool { return item.Condition == alert.Ba
 // showHealth reports whether the items of a condition are evidence that it is over.
 func (in *instance) showHealth(items []*monitoring.Item) bool {
 	undecided := func(item *monitoring.Item) bool {
-		return item.Outcome == monitoring.Pending && !in.policy.Kind.ListsPorts
+		return (item.Outcome == monitoring.Pending || item.Inapplicable) && !in.policy.Kind.ListsPorts
 	}
 	return len(items) > 0 && !slices.ContainsFunc(items, isUnhealthy) && !slices.ContainsFunc(items, undecided)
 }

@@ -28,6 +28,7 @@ type switchPort struct {
 	index     int
 	important bool
 	down      bool
+	shut      bool
 	// changed is when its link last did. The device's cache hides that from polls for cached.
 	changed time.Time
 	cached  time.Duration
@@ -48,10 +49,16 @@ type polledSwitch struct {
 	fanFailed bool
 	onBattery bool
 	inTest    bool
+	// started is when it last did. It answers no poll before that.
+	started   time.Time
+	inventory *futago.Inventory
 	polls     int
 }
 
-const fanState = "1.3.6.1.4.1.9.9.13.1.4.1.3.1004"
+const (
+	fanState     = "1.3.6.1.4.1.9.9.13.1.4.1.3.1004"
+	outputSource = "1.3.6.1.2.1.33.1.4.1.0"
+)
 
 func newPolledSwitch(s *tasktest.Sim) *polledSwitch {
 	w := &polledSwitch{Sim: s, ops: s.RouteAll()}
@@ -73,6 +80,7 @@ func newPolledSwitch(s *tasktest.Sim) *polledSwitch {
 	}
 	s.Set(monitoring.Monitors, `{"name":"ports","on":"sw1","confirm":2,"failure":"warning","exclude":"/9$","snmp":{"table":"interfaces","links":"important"}}`)
 	s.Set(monitoring.Monitors, `{"name":"sensors","on":"sw1","confirm":2,"snmp":{"table":"sensors"}}`)
+	s.Set(monitoring.Monitors, `{"name":"system","on":"sw1","confirm":2,"snmp":{"table":"system"}}`)
 	time.Sleep(2 * time.Minute)
 	return w
 }
@@ -80,6 +88,9 @@ func newPolledSwitch(s *tasktest.Sim) *polledSwitch {
 func (w *polledSwitch) check(_ context.Context, c *monitoring.Check, _ *futago.Node) (r monitoring.Result) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if c.SNMP.Table == "system" {
+		return w.system()
+	}
 	if c.SNMP.Table == "sensors" {
 		failed := map[bool]monitoring.Outcome{true: monitoring.Failed}
 		if w.inTest {
@@ -88,12 +99,18 @@ func (w *polledSwitch) check(_ context.Context, c *monitoring.Check, _ *futago.N
 		return monitoring.Result{
 			{Key: "Fan 1", Outcome: failed[w.fanFailed], Condition: alert.SensorFault(fanState)},
 			{Key: "Output", Outcome: failed[w.onBattery], Condition: alert.OnBattery},
-			{Key: "Output source", Outcome: failed[w.onBattery], Condition: alert.OnBattery},
+			{Key: "Output source", Outcome: failed[w.onBattery], Condition: alert.OnBattery, AlsoFreeOf: alert.SensorFault(outputSource)},
 		}
 	}
 	w.polls++
+	var shut []monitoring.ShutPort
 	for _, p := range w.ports {
-		item := monitoring.Item{Key: p.name, Index: strconv.Itoa(p.index), Port: monitoring.PortFacts{Description: p.description(), Physical: true}}
+		if p.shut {
+			shut = append(shut, monitoring.ShutPort{Name: p.name, Index: strconv.Itoa(p.index), Description: p.description()})
+			continue
+		}
+		facts := monitoring.PortFacts{Description: p.description(), Alias: "to " + p.name + " of the core", Physical: true}
+		item := monitoring.Item{Key: p.name, Index: strconv.Itoa(p.index), Port: facts}
 		if isStale := time.Since(p.changed) < p.cached; p.down != isStale {
 			item.Outcome, item.Message = monitoring.Down, "the link is down"
 		} else {
@@ -101,7 +118,18 @@ func (w *polledSwitch) check(_ context.Context, c *monitoring.Check, _ *futago.N
 		}
 		r = append(r, item)
 	}
+	r[0].Shut = shut
 	return r
+}
+
+func (w *polledSwitch) system() monitoring.Result {
+	switch uptime := time.Since(w.started); {
+	case uptime < 0:
+		return monitoring.Result{{Outcome: monitoring.Failed, Message: "no answer"}}
+	case uptime < 10*time.Minute:
+		return monitoring.Result{{Outcome: monitoring.Degraded, Message: "the device restarted", Condition: alert.Restart}}
+	}
+	return monitoring.Result{{Condition: alert.Restart, Inventory: w.inventory}}
 }
 
 func (w *polledSwitch) change(f func()) {
@@ -119,6 +147,18 @@ func (w *polledSwitch) send(events ...string) {
 		w.Note("sends %s", text)
 		w.Send(*packstest.Receive(text))
 	}
+}
+
+// sendUnreliably loses, delays and doubles events. It reports whether any has arrived.
+func (w *polledSwitch) sendUnreliably(events ...string) (arrived bool) {
+	for _, i := range w.Rand.Perm(len(events)) {
+		for range []int{0, 0, 1, 1, 1, 2}[w.Rand.IntN(6)] {
+			time.Sleep(time.Duration(w.Rand.IntN(2)) * w.Within(40*time.Second))
+			w.send(events[i])
+			arrived = true
+		}
+	}
+	return arrived
 }
 
 // flip changes a port's link, and returns its trap and its syslog message.
@@ -181,13 +221,7 @@ func TestSimPortsAreToldOnce(t *testing.T) {
 			if s.Rand.IntN(3) == 0 {
 				s.Transfer()
 			}
-			events := w.flip(p, s.Within(25*time.Second))
-			for _, i := range s.Rand.Perm(len(events)) {
-				for range []int{0, 0, 1, 1, 1, 2}[s.Rand.IntN(6)] { // lost, sent, or doubled
-					time.Sleep(time.Duration(s.Rand.IntN(2)) * s.Within(40*time.Second))
-					w.send(events[i])
-				}
-			}
+			w.sendUnreliably(w.flip(p, s.Within(25*time.Second))...)
 			if s.Rand.IntN(3) == 0 {
 				s.Disturb()
 				time.Sleep(10 * time.Second)
@@ -285,6 +319,23 @@ func TestSimPartsAreToldOnce(t *testing.T) {
 		w.expect(alert.OK)
 		w.send("E.318.0.5") // too short for a poll, and its end is lost
 		w.expect(alert.Critical, alert.OK)
+		w.send(bypass)
+		w.expect(alert.Warning, alert.OK)
+	})
+}
+
+func TestSimLinkEventDescribesItsPort(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		w := newPolledSwitch(s)
+		w.send(w.flip(w.ports[0], 0)[0])
+		told := w.expect(alert.Warning)[0]
+		if told.Message != "the link of interface 101 is down (Gi0/1): to Gi0/1 of the core" || !strings.HasPrefix(told.Detail, "linkDown ifIndex.101=101") {
+			s.Errorf("got %+v", told)
+		}
+		w.send(w.flip(w.ports[1], 0)[1])
+		if told := w.expect(alert.Warning)[0]; told.Message != "the link of interface GigabitEthernet0/2 is down: to Gi0/2 of the core" {
+			s.Errorf("got %+v", told)
+		}
 	})
 }
 

@@ -13,10 +13,12 @@ rules:
   event: {trap: coldStart}
   message: "the device or its SNMP agent restarted"
   expire: 1h
+  condition: restart
 - name: standard-warm-start
   event: {trap: warmStart}
   message: "the device or its SNMP agent restarted"
   expire: 1h
+  condition: restart
 - name: standard-authentication
   event: {trap: authenticationFailure}
   message: "the device refuses SNMP requests with wrong credentials"
@@ -27,6 +29,7 @@ rules:
   clear: {kinds: [snmptrap], pattern: '^(bgpEstablished\w*|\Q1.3.6.1.2.1.15.7.0.1\E) .*\Q.15.3.1.2.\E(?P<key>[\d.]+)='}
   message: "the BGP session with ${key} is down"
   recovery: "the BGP session with ${key} is up again"
+  condition: bgp
 - name: standard-ospf
   priority: critical
   event: {kinds: [snmptrap], pattern: '^(ospfNbrStateChange|\Q1.3.6.1.2.1.14.16.2.0.2\E) .*\Q.14.10.1.6\E[.\d]*=[123]\b'}
@@ -34,6 +37,8 @@ rules:
   key: "${1.3.6.1.2.1.14.10.1.1}"
   message: "OSPF neighbour ${1.3.6.1.2.1.14.10.1.3} is down"
   recovery: "OSPF neighbour ${1.3.6.1.2.1.14.10.1.3} is up again"
+  condition: ospf
+  part: "${1.3.6.1.2.1.14.10.1.3} ${1.3.6.1.2.1.14.10.1.1}"
 - name: standard-entity
   priority: critical
   event: {trap: 1.3.6.1.2.1.131.0.2, pattern: '\Q.131.1.1.1.2.\E(?P<key>\d+)='}
@@ -234,12 +239,14 @@ rules:
   clear: {kinds: [syslog], pattern: 'BGP-5-ADJCHANGE ?: .*neighbor (?P<key>\S+( vpn vrf \S+)?) Up'}
   message: "the BGP session with ${key} is down"
   detail: "${message}"
+  condition: bgp
 - name: cisco-ospf
   priority: critical
   event: {kinds: [syslog], pattern: 'OSPF(v3)?-5-ADJCHG ?: .*Nbr (?P<key>\S+ on \S+) .*from FULL to (DOWN|INIT)'}
   clear: {kinds: [syslog], pattern: 'OSPF(v3)?-5-ADJCHG ?: .*Nbr (?P<key>\S+ on \S+) .*from \S+ to FULL'}
   message: "OSPF neighbour ${key} is down"
   detail: "${message}"
+  condition: ospf
 - name: cisco-eigrp
   priority: critical
   event: {kinds: [syslog], pattern: '%DUAL-5-NBRCHANGE: .*Neighbor (?P<key>\S+ \S+) is down'}
@@ -296,12 +303,14 @@ rules:
   clear: {kinds: [syslog], pattern: 'BGP peer (?P<key>\S+) .*changed state from \S+ to Established'}
   message: "the BGP session with ${key} is down"
   detail: "${message}"
+  condition: bgp
 - name: juniper-ospf
   priority: critical
   event: {kinds: [syslog], pattern: 'OSPF neighbor (?P<key>\S+) .*state changed from Full to (Down|Init)'}
   clear: {kinds: [syslog], pattern: 'OSPF neighbor (?P<key>\S+) .*state changed from \S+ to Full'}
   message: "OSPF neighbour ${key} is down"
   detail: "${message}"
+  condition: ospf
 ---
 name: fortinet
 description: VPN tunnels, cluster members and hardware of a FortiGate, by trap

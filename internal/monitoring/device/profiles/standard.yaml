@@ -142,12 +142,13 @@ sensors:
 - key: "{name}"
   under: 1.3.6.1.2.1.43.11.1.1
   columns: {class: 4, name: 6, capacity: 8, level: 9}
-  when: level >= 0 && capacity > 0 || level == -3
+  when: level >= -3
   values: {level_percent: "only(100 * level / capacity, level >= 0 && capacity > 0)"}
   state:
-    of: 'first(only("full", level == 0 && class == 4), only("empty", level == 0), only("some", level < 0 || level > capacity / 20), only("nearly full", class == 4), "low")'
+    of: 'first(only("some", level == -3), only("unknown", level < 0 || first(capacity, 0) <= 0), only("full", level == 0 && class == 4), only("empty", level == 0), only("some", level > capacity / 20), only("nearly full", class == 4), "low")'
     ok: {some: available}
     warning: {empty: empty, low: low, full: full, nearly full: nearly full}
+    neutral: {unknown: the printer does not know the level}
 - key: "Printer {index}"
   columns: {state: 1.3.6.1.2.1.25.3.2.1.5, printer: 1.3.6.1.2.1.25.3.5.1.1, errors: 1.3.6.1.2.1.25.3.5.1.2}
   when: printer && state != 1
