@@ -21,6 +21,8 @@ import (
 const (
 	maxRows = 20_000 // of one walk; it also ends the walk of an agent that loops
 	maxText = 1024
+	// A bulk request asks for up to largeBulk variables, and for smallBulk after that has failed.
+	largeBulk, smallBulk = 25, 5
 )
 
 // Probe gets single variables and walks table columns. OIDs are numeric.
@@ -64,6 +66,7 @@ func (p Probe) ReadText(ctx context.Context, _ private.Key, decode func(oid stri
 		}
 		for i := 0; err == nil && i < len(p.Walk); i++ {
 			r[p.Walk[i]], err = c.walk("." + strings.TrimPrefix(p.Walk[i], ".") + ".")
+			c.tableRows = len(r[p.Walk[0]])
 		}
 		return err
 	})
@@ -144,13 +147,15 @@ type session struct {
 	decode func(oid string, b []byte) (string, bool)
 	// bulkWorked and bulkFailed say what has happened to bulk requests so far.
 	bulkWorked, bulkFailed bool
+	// tableRows is how many rows the next column probably has, or 0.
+	tableRows int
 }
 
 // next returns the variables after an OID, and the number to ask for next time. If a bulk request
 // fails it asks for fewer, and at last for one: agents refuse large replies, and networks drop them.
 func (c *session) next(oid string, count uint32) ([]gosnmp.SnmpPDU, uint32, error) {
 	retries := c.Retries
-	for c.Retries = 0; count > 1 && c.Context.Err() == nil; count /= 5 {
+	for c.Retries = 0; count > 1 && c.Context.Err() == nil; count = fewer(count) {
 		if list, _ := bindings(c.GetBulk([]string{oid}, 0, count)); len(list) > 0 {
 			c.Retries, c.bulkWorked = retries, true
 			return list, count, nil
@@ -160,6 +165,22 @@ func (c *session) next(oid string, count uint32) ([]gosnmp.SnmpPDU, uint32, erro
 	c.Retries = retries
 	list, err := bindings(c.GetNext([]string{oid}))
 	return list, 1, err
+}
+
+func fewer(count uint32) uint32 {
+	if count > smallBulk {
+		return smallBulk
+	}
+	return 1
+}
+
+// needed limits a bulk request to the rest of a column and the variable that shows its end. Decoding more costs as much as the column.
+func (c *session) needed(count uint32, read int) uint32 {
+	if c.tableRows == 0 || read > c.tableRows {
+		return count
+	}
+	const smallest = 2 // one would be no bulk request
+	return min(count, uint32(max(c.tableRows-read+1, smallest)))
 }
 
 func (c *session) get(oid string) (map[string]Variable, error) {
@@ -175,7 +196,7 @@ func (c *session) bulkSize() uint32 {
 	if c.Version == gosnmp.Version1 || c.bulkFailed && !c.bulkWorked {
 		return 1
 	}
-	return 25
+	return largeBulk
 }
 
 // walk differs from the library's in that an error status is not the end of the table:
@@ -183,8 +204,11 @@ func (c *session) bulkSize() uint32 {
 func (c *session) walk(prefix string) (map[string]Variable, error) {
 	count, rows := c.bulkSize(), map[string]Variable{}
 	for last := strings.TrimSuffix(prefix, "."); len(rows) <= maxRows; {
-		list, worked, err := c.next(last, count)
-		count = worked
+		asked := c.needed(count, len(rows))
+		list, worked, err := c.next(last, asked)
+		if worked < asked {
+			count = worked
+		}
 		if len(list) == 0 {
 			return rows, err
 		}

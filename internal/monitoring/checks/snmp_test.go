@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -25,6 +26,8 @@ type fakeDevice struct {
 	most      int
 	drop      bool
 	replyFrom string
+	// sent counts the variables in its replies.
+	sent atomic.Int64
 }
 
 func compareOIDs(a, b string) int {
@@ -109,6 +112,7 @@ func (d *fakeDevice) serve(t *testing.T) *futago.Node {
 					continue
 				}
 			}
+			d.sent.Add(int64(len(p.Variables)))
 			reply, _ := p.MarshalMsg()
 			_, _ = out.WriteTo(reply, from)
 		}

@@ -155,3 +155,28 @@ func TestStandingOfAPort(t *testing.T) {
 		}
 	}
 }
+
+func TestTableIsReadWithoutSurplus(t *testing.T) {
+	t.Parallel()
+	const ports, firstRequest = 8, 25
+	columns := []string{ifDescr, ifType, ifOperStatus, ifInOctets, ifName, ifAlias}
+	d := new(fakeDevice)
+	for _, column := range columns {
+		for i := 1; i <= ports; i++ {
+			d.set(column, i, i)
+		}
+	}
+	for i := 1; i <= 60; i++ {
+		d.set(hrSWRunName, i, "longer than the table")
+	}
+	n := d.serve(t)
+	probe := snmp.Probe{Address: n.Addresses[0], Access: *n.SNMP, Walk: columns}
+	_, err := probe.Read(t.Context())
+	if most := int64(firstRequest + (len(columns)-1)*(ports+1)); err != nil || d.sent.Load() > most {
+		t.Errorf("the agent has sent %d variables, want at most %d: %v", d.sent.Load(), most, err)
+	}
+	probe.Walk = []string{ifDescr, hrSWRunName}
+	if reading, err := probe.Read(t.Context()); err != nil || len(reading[hrSWRunName]) != 60 {
+		t.Errorf("a longer column has %d rows: %v", len(reading[hrSWRunName]), err)
+	}
+}
