@@ -621,6 +621,7 @@ components:
             - cause-open
             - displaced
             - maintenance
+            - planned
           type: string
         hold_until:
           format: date-time
@@ -1232,6 +1233,7 @@ components:
             - sender
             - missing-samples
             - maintenance
+            - planned-work
           type: string
         until:
           description: Absent if no time ends it.
@@ -2575,6 +2577,11 @@ components:
             type: string
           description: Expressions by metric, for the message of a fault. They are not stored.
           type: object
+        neutral:
+          additionalProperties:
+            type: string
+          description: "Neither healthy nor a fault: the sensor is not monitored meanwhile."
+          type: object
         of:
           description: "An expression. Default: the column named state."
           type: string
@@ -3776,11 +3783,14 @@ components:
           $ref: "#/components/schemas/EventruleMatch"
           description: The event that resolves the alert of the same node and key.
         condition:
-          description: What a poll of the node also reports. The event and the poll then share one message and one recovery.
+          description: What a poll of the node or another rule also reports. Their alerts then share one message and one recovery.
           enum:
             - link
             - sensor
             - on-battery
+            - restart
+            - bgp
+            - ospf
           type: string
         count:
           $ref: "#/components/schemas/EventruleCount"
@@ -3831,7 +3841,7 @@ components:
           format: int64
           type: integer
         part:
-          description: "A template for the port's name or index, or for the OID of the sensor's state. Default: the key."
+          description: "A template for the port's name or index, the OID of the sensor's state, or the neighbour's addresses. Default: the key."
           type: string
         priority:
           description: "Default: warning. info notifies without opening an alert."

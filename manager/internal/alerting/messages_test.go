@@ -166,6 +166,9 @@ func newPostOffice(t *testing.T) *postOffice {
 // play returns the messages of an episode, and leaves no alert open.
 func (o *postOffice) play(x episode) []alert.Message {
 	messages := o.step(problemStart, x.begin)
+	if x.begin[0].Condition.AwaitsPoll() {
+		messages = append(messages, o.step(problemStart.Add(time.Minute), nil)...)
+	}
 	end := problemStart.Add(problemLength)
 	if x.end == nil && x.begin[0].Expire > 0 {
 		end = problemStart.Add(x.begin[0].Expire)

@@ -130,7 +130,7 @@ func (a *address) replace() bool {
 	if device == nil {
 		return false
 	}
-	for _, inventory := range []*futago.Inventory{nil, device} {
+	for _, inventory := range []*futago.Inventory{{}, device} { // an empty one removes it
 		a.Edit(func(e *repository.Edit) error {
 			return e.PutNode(futago.Node{ID: "gw", Platform: futago.PlatformLinux, Inventory: inventory})
 		})
@@ -286,7 +286,7 @@ func (w *takeovers) expectNoneOK() {
 
 func (w *takeovers) verify() {
 	statuses := w.statuses()
-	alerts := slices.DeleteFunc(w.Alerts(alert.Query{}), func(a alert.Alert) bool { return a.Source != alert.FromMonitor })
+	alerts := slices.DeleteFunc(w.Alerts(alert.Query{}), func(a alert.Alert) bool { return a.Source != alert.FromMonitor || a.Quiet() }) // that only waits out its flapping
 	alerted := slices.ContainsFunc(alerts, func(a alert.Alert) bool { return fact.Is(a.Fact, alertfact.OtherDevice) })
 	if len(w.seen) > 0 {
 		w.expectNoneOK()
