@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -82,12 +83,13 @@ func (b *builder) readSilences(ctx context.Context) error {
 		if !b.concernsAny(s.Places()) {
 			continue
 		}
+		applies := func(at time.Time) bool { return !at.After(b.Now) && b.concernedAt(s.Places(), at) }
 		e := Entry{At: s.From, Kind: Silence, Who: s.Author, Subject: alert.Silences.Plural + "/" + s.Name, State: "began", Text: s.Comment, Node: b.onlyNode(s)}
-		if !e.At.After(b.Now) {
+		if applies(e.At) {
 			b.add(e)
 		}
 		e.At, e.State, e.Who = s.Until, "ended", "" // the user who ended it early is among the changes
-		if !e.At.After(b.Now) {
+		if applies(e.At) {
 			b.add(e)
 		}
 	}
@@ -106,8 +108,13 @@ func (b *builder) onlyNode(s *alert.Silence) string {
 // concernsAny reports whether something that names these nodes and scopes concerns the timeline.
 // One that names none applies everywhere.
 func (b *builder) concernsAny(places []futago.FacilityID) bool {
+	return b.concernedAt(places, time.Time{})
+}
+
+// concernedAt is concernsAny without the scopes that the timeline's nodes had left by a time.
+func (b *builder) concernedAt(places []futago.FacilityID, at time.Time) bool {
 	return b.members == nil || len(places) == 0 || slices.ContainsFunc(places, func(id futago.FacilityID) bool {
-		if id == b.on || slices.Contains(b.former, id) {
+		if id == b.on || b.former[id].After(at) {
 			return true
 		}
 		return slices.ContainsFunc(b.Nodes.Nodes(id), func(node futago.FacilityID) bool { return b.members[node] })

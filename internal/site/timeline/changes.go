@@ -32,6 +32,9 @@ func (b *builder) readChanges(ctx context.Context) error {
 	if b.single && (b.related == nil || len(b.related.parents) == 0) {
 		q.ForNode = b.on
 	}
+	if err := b.readLaterDepartures(ctx, q); err != nil {
+		return err
+	}
 	return b.pages(func() (bool, error) {
 		q.From = b.floor
 		page, err := b.Audit(ctx, q)
@@ -52,11 +55,11 @@ func (b *builder) readChanges(ctx context.Context) error {
 func (b *builder) entriesOf(request *access.Entry) []Entry {
 	var parts []Entry
 	for _, c := range request.Changes {
+		b.noteDepartures(c, request.At)
 		c, shown := b.Shown(c)
 		if !shown {
 			continue
 		}
-		b.noteDepartures(c)
 		affects := b.related != nil && b.affects(c)
 		if affects || b.concerns(c) && (b.related == nil || b.accompanies(c)) {
 			e := b.changeEntry(request, c)
@@ -72,26 +75,6 @@ func (b *builder) entriesOf(request *access.Entry) []Entry {
 		return nil
 	}
 	return []Entry{requestEntry(parts)}
-}
-
-// noteDepartures remembers a scope from which a change has taken one of the timeline's nodes, and the
-// scopes above it. Changes are read newest first, so this one and all that follow concern that node.
-func (b *builder) noteDepartures(c access.Change) {
-	k, name := KindOf(c)
-	if k != kinds.Scopes || b.members == nil {
-		return
-	}
-	s := sidesOf(c)
-	stayed := listedNodes(s.after["nodes"])
-	left := func(node string) bool { return b.members[futago.FacilityID(node)] && !slices.Contains(stayed, node) }
-	if !slices.ContainsFunc(listedNodes(s.before["nodes"]), left) {
-		return
-	}
-	for id := futago.FacilityID(name); id != "" && !slices.Contains(b.former, id); {
-		b.former = append(b.former, id)
-		scope, _ := b.Nodes.Scope(id)
-		id = scope.Parent
-	}
 }
 
 // requestEntry is a silence only if all of its parts are.

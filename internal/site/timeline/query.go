@@ -48,8 +48,8 @@ type selection struct {
 	on futago.FacilityID
 	// members are the nodes of on, or nil for the whole site.
 	members map[futago.FacilityID]bool
-	// former are the scopes that a member has left, by the changes that were read so far.
-	former   []futago.FacilityID
+	// former has when a member last left each scope, by the changes that were read so far.
+	former   map[futago.FacilityID]time.Time
 	single   bool // on is a node
 	kinds    []Kind
 	severity futago.Severity
@@ -76,7 +76,7 @@ func (b *builder) choose(ctx context.Context, q Query) (err error) {
 			return invalidf("kinds: %.32q is not alert, note, silence, change, job, failover or log", k)
 		}
 	}
-	b.on, b.kinds = q.On, q.Kinds
+	b.on, b.kinds, b.former = q.On, q.Kinds, map[futago.FacilityID]time.Time{}
 	if q.Alert != 0 {
 		err = b.chooseAlert(ctx, q)
 	} else {

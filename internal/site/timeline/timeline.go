@@ -127,7 +127,8 @@ func Read(ctx context.Context, s Source, q Query) (Page, error) {
 		return Page{}, err
 	}
 	b.floor = b.From
-	for _, read := range []func(context.Context) error{b.readAlerts, b.readSilences, b.readChanges, b.readJobs, b.readFailovers, b.readLog, b.readEventComments} {
+	// The changes come before the silences, because they show the former scopes.
+	for _, read := range []func(context.Context) error{b.readAlerts, b.readChanges, b.readSilences, b.readJobs, b.readFailovers, b.readLog, b.readEventComments} {
 		if err := read(ctx); err != nil {
 			return Page{}, err
 		}

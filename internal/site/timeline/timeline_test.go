@@ -101,7 +101,7 @@ func withAudit(s Source, newestFirst ...access.Entry) Source {
 	s.Shown = func(c access.Change) (access.Change, bool) { return c, true }
 	s.Audit = func(_ context.Context, q access.Query) (page access.Page, _ error) {
 		for i, e := range newestFirst {
-			if uint64(i) >= q.Before && e.At.Before(q.To) && (q.Who == "" || q.Who == e.Who) {
+			if uint64(i) >= q.Before && !e.At.Before(q.From) && (q.To.IsZero() || e.At.Before(q.To)) && (q.Who == "" || q.Who == e.Who) {
 				page.Entries, page.Next = append(page.Entries, e), uint64(i+1)
 			}
 			if len(page.Entries) == q.Limit {
@@ -236,21 +236,37 @@ func TestBadQueries(t *testing.T) {
 	}
 }
 
+// A departure is recorded as a change of the scope or of the node, by the route that was used.
 func TestChangesOfAFormerScope(t *testing.T) {
-	change := func(minutesAgo int, object, before, after string) access.Entry {
+	ago := func(minutes time.Duration) time.Time { return noon.Add(-minutes * time.Minute) }
+	change := func(minutesAgo time.Duration, object, before, after string) access.Entry {
 		c := access.Change{Object: object, Before: []byte(before), After: []byte(after)}
-		return access.Entry{At: noon.Add(-time.Duration(minutesAgo) * time.Minute), Who: "mai", Changes: []access.Change{c}}
+		return access.Entry{At: ago(minutesAgo), Who: "mai", Changes: []access.Change{c}}
 	}
-	s := withAudit(site(),
-		change(1, "monitors/later", `{"name":"later","on":"WEB"}`, `{"name":"later","on":"WEB","every":"5s"}`),
-		change(2, "scopes/WEB", `{"id":"WEB","nodes":["db1","web1","web2"]}`, `{"id":"WEB","nodes":["web1","web2"]}`),
-		change(3, "monitors/earlier", `{"name":"earlier","on":"WEB"}`, `{"name":"earlier","on":"WEB","every":"5s"}`))
-	var got []string
-	for _, e := range read(t, s, Query{On: "db1"}).Entries {
-		got = append(got, e.Subject)
-	}
-	if !slices.Equal(got, []string{"scopes/WEB", "monitors/earlier"}) {
-		t.Errorf("a node that has left a scope has the changes %q", got)
+	for _, departure := range []access.Entry{
+		change(20, "scopes/WEB", `{"id":"WEB","nodes":["db1","web1","web2"]}`, `{"id":"WEB","nodes":["web1","web2"]}`),
+		change(20, "nodes/db1", `{"id":"db1","scopes":["WEB"]}`, `{"id":"db1","scopes":[]}`),
+	} {
+		s := withAudit(site(),
+			change(10, "monitors/later", `{"name":"later","on":"WEB"}`, `{"name":"later","on":"WEB","every":"5s"}`),
+			departure,
+			change(30, "monitors/earlier", `{"name":"earlier","on":"WEB"}`, `{"name":"earlier","on":"WEB","every":"5s"}`))
+		s.Silences = func(context.Context) ([]alert.Silence, error) {
+			return []alert.Silence{{Name: "work", Selector: alert.Selector{On: []futago.FacilityID{"WEB"}}, From: ago(40), Until: ago(5)}}, nil
+		}
+		for _, limit := range []int{1, 100} {
+			var got []string
+			for q, more := (Query{On: "db1", Limit: limit}), true; more; {
+				page := read(t, s, q)
+				for _, e := range page.Entries {
+					got = append(got, e.Subject)
+				}
+				q.To, more = page.Older.Format(time.RFC3339), !page.Older.IsZero()
+			}
+			if want := []string{departure.Changes[0].Object, "monitors/earlier", "silences/work"}; !slices.Equal(got, want) {
+				t.Errorf("pages of %d have %q, want %q", limit, got, want)
+			}
+		}
 	}
 }
 
