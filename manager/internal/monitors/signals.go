@@ -31,6 +31,8 @@ const (
 	stalled = "no check has completed for more than two intervals; the leader may be overloaded"
 	retired = "the monitor no longer runs on this node"
 	onPause = "the checks of this node were paused"
+
+	onDisabling = "the monitor was paused"
 )
 
 // observe evaluates a result of the leader or an agent.
@@ -224,8 +226,13 @@ func (e *Engine) refresh(in *instance) {
 // whyRetired says why a configuration has no instance for a target.
 func (c *config) whyRetired(t target) string {
 	d := c.monitors[t.monitor]
-	if d != nil && d.Policy != nil && d.UseOf(t.node).Paused {
+	switch {
+	case d == nil || d.Policy == nil:
+		return retired
+	case d.UseOf(t.node).Paused:
 		return onPause
+	case d.Disabled:
+		return onDisabling
 	}
 	return retired
 }
