@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/metric/dashboard"
-	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/replica/samples"
 )
 
@@ -36,23 +35,6 @@ type topLine struct {
 	Points [][2]float64 `json:"points"`
 }
 
-// withinAny limits a source to some nodes and scopes, unless there are none.
-func withinAny(source timeseries.Source, places []futago.FacilityID) (timeseries.Source, error) {
-	var each []timeseries.Source
-	for _, place := range places {
-		if err := source.CheckFacility(place); err != nil {
-			return source, err
-		}
-		each = append(each, source.Within(place))
-	}
-	if each != nil {
-		source.Visible = func(id futago.FacilityID) bool {
-			return slices.ContainsFunc(each, func(s timeseries.Source) bool { return s.Visible(id) })
-		}
-	}
-	return source, nil
-}
-
 // topSeries returns the series of a metric whose latest values are the highest or lowest.
 func (c *console) topSeries(w http.ResponseWriter, r *http.Request, _ Caller) error {
 	ctx, cancel := context.WithTimeout(r.Context(), graphLimit)
@@ -70,9 +52,13 @@ func (c *console) topSeries(w http.ResponseWriter, r *http.Request, _ Caller) er
 	if err != nil {
 		return err
 	}
-	chosen, err := withinAny(source, placesIn(v.Get("on")))
-	if err != nil {
+	places := placesIn(v.Get("on"))
+	if err := source.CheckFacility(places...); err != nil {
 		return err
+	}
+	chosen := source
+	if len(places) > 0 {
+		chosen = source.Within(places...)
 	}
 	all, errSelect := chosen.Select(ctx, samples.Filter{Name: v.Get("metric"), Since: to.Unix()/86400 - 2})
 	ranked, err := source.Ranked(ctx, all, from, to)

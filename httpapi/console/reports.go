@@ -166,8 +166,12 @@ func (c *console) availability(r *http.Request, by string) (b availabilityBody, 
 	if err != nil {
 		return b, err
 	}
-	q := report.Query{By: by, On: futago.FacilityID(b.Values.Get("on")), Monitor: b.Values.Get("monitor")}
-	if _, node := source.Nodes.Node(q.On); node && by == "" {
+	q := report.Query{By: by, Monitor: b.Values.Get("monitor")}
+	places := placesIn(b.Values.Get("on"))
+	if len(places) > 0 {
+		q.On, q.Also = places[0], places[1:]
+	}
+	if _, node := source.Nodes.Node(q.On); node && by == "" && len(q.Also) == 0 {
 		q.By = report.ByCheck
 	}
 	b.Report, err = report.Available(r.Context(), source, b.Period, q)

@@ -8,22 +8,29 @@ import (
 	"github.com/futago/futago/internal/replica/samples"
 )
 
-// Within limits the source to a node or scope, unless that is empty. Visible is set in the result.
-func (s Source) Within(on futago.FacilityID) Source {
-	members, limited := map[futago.FacilityID]bool{on: true}, s
-	for _, id := range s.Nodes.Nodes(on) {
-		members[id] = true
+// Within limits the source to some nodes and scopes, unless there are none. Visible is set in the result.
+func (s Source) Within(places ...futago.FacilityID) Source {
+	members, limited := map[futago.FacilityID]bool{}, s
+	for _, place := range places {
+		members[place] = true
+		for _, id := range s.Nodes.Nodes(place) {
+			members[id] = true
+		}
 	}
-	limited.Visible = func(id futago.FacilityID) bool { return (on == "" || members[id]) && s.sees(id) }
+	limited.Visible = func(id futago.FacilityID) bool { return (len(places) == 0 || members[id]) && s.sees(id) }
 	return limited
 }
 
 // CheckFacility refuses a node or scope that does not exist, or of which nothing is visible.
-func (s Source) CheckFacility(on futago.FacilityID) error {
-	if _, scope := s.Nodes.Scope(on); on == "" || scope && s.sees(on) || slices.ContainsFunc(s.Nodes.Nodes(on), s.sees) {
-		return nil
+func (s Source) CheckFacility(places ...futago.FacilityID) error {
+	for _, on := range places {
+		_, scope := s.Nodes.Scope(on)
+		found := on == "" || scope && s.sees(on) || slices.ContainsFunc(s.Nodes.Nodes(on), s.sees)
+		if !found {
+			return futago.Errorf(futago.CodeNotFound, "there is no node or scope %q", on)
+		}
 	}
-	return futago.Errorf(futago.CodeNotFound, "there is no node or scope %q", on)
+	return nil
 }
 
 // Select returns the visible series that pass a filter, in no particular order. The list may take

@@ -42,6 +42,16 @@ type Query struct {
 	PastMembers bool
 	// Until, if set, is the present in a period that goes beyond it.
 	Until time.Time
+	// Also are further nodes and scopes besides On. It is for the console.
+	Also []futago.FacilityID
+}
+
+// places returns the nodes and scopes to which the query is limited, if any.
+func (q *Query) places() []futago.FacilityID {
+	if q.On == "" {
+		return nil
+	}
+	return append([]futago.FacilityID{q.On}, q.Also...)
 }
 
 // Availability is the report of a period.
@@ -99,6 +109,11 @@ func Available(ctx context.Context, source timeseries.Source, p Period, q Query)
 	for i := range p.Slices() {
 		b.parts = append(b.parts, p.Slice(i).span())
 	}
+	if len(q.Also) > 0 { // a mistake in one name would otherwise leave it out unnoticed
+		if err := source.CheckFacility(q.places()...); err != nil {
+			return Availability{}, err
+		}
+	}
 	if err := b.read(ctx); err != nil {
 		return Availability{}, explainTimeout(ctx, err)
 	}
@@ -134,7 +149,7 @@ func (b *builder) read(ctx context.Context) (err error) {
 	if b.past, err = loadPast(ctx, b.source.DB.Records, period); err != nil {
 		return err
 	}
-	within := b.source.Within(b.On)
+	within := b.source.Within(b.places()...)
 	if b.PastMembers {
 		within = b.withFormerMembers(within)
 	}
@@ -396,10 +411,11 @@ func (b *builder) listed(scope futago.FacilityID) bool {
 	if !b.visible(scope) {
 		return false
 	}
-	if b.On == "" || b.On == futago.ScopeAll {
+	places := b.places()
+	if places == nil || slices.Contains(places, futago.ScopeAll) {
 		return !repository.BuiltIn(scope)
 	}
-	for scope != "" && scope != b.On {
+	for scope != "" && !slices.Contains(places, scope) {
 		s, _ := b.source.Nodes.Scope(scope)
 		scope = s.Parent
 	}

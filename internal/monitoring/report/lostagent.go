@@ -16,7 +16,7 @@ var agentSeries = samples.Filter{Name: monitoring.UpType + "_" + monitoring.Agen
 func (b *builder) selectSeries(ctx context.Context, within timeseries.Source) ([]samples.Series, error) {
 	checks, agents := upSeries(b.Monitor), agentSeries
 	_, single := within.Nodes.Node(b.On)
-	if single {
+	if single && len(b.Also) == 0 {
 		checks.Node, agents.Node = b.On, b.On
 	}
 	series, err := within.Select(ctx, checks)
