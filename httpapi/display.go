@@ -150,5 +150,6 @@ func (a *API) serveDisplay(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set(policy, strings.Replace(w.Header().Get(policy), frames+"'none'", frames+strings.Join(d.EmbedIn, " "), 1))
 	}
 	visit := &display.Visit{Display: d, Current: a.o.Backend.Ready(ctx) == nil, Managers: func() []string { return a.managerOrigins(ctx) }}
+	ctx = context.WithValue(ctx, displayViewKey{}, view)
 	view.console().ServeHTTP(w, r.WithContext(display.WithVisit(context.WithValue(ctx, chi.RouteCtxKey, nil), visit)))
 }

@@ -113,3 +113,31 @@ func TestDocumentIsCompressed(t *testing.T) {
 		}
 	}
 }
+
+func TestDocumentHasSituations(t *testing.T) {
+	var doc struct {
+		Paths      map[string]map[string]documentedOperation
+		Components struct{ Schemas map[string]*schema }
+	}
+	if err := json.Unmarshal(newServer(t).do(t, request{path: "/openapi.json"}).body, &doc); err != nil {
+		t.Fatal(err)
+	}
+	found := 0
+	for route, methods := range doc.Paths {
+		if !methods["get"].takes("situation") {
+			continue
+		}
+		found++
+		reply := methods["get"].Responses["200"].Content["application/json"].Schema
+		if reply.Items != nil {
+			reply = reply.Items
+		}
+		field := doc.Components.Schemas[path.Base(reply.Ref)].Properties["situation"]
+		if field == nil || !field.ReadOnly || doc.Components.Schemas[path.Base(field.Ref)].Properties["conditions"] == nil {
+			t.Errorf("the reply of %s has the situation %+v", route, field)
+		}
+	}
+	if found != 10 {
+		t.Errorf("%d routes take the parameter, want two for each of five kinds", found)
+	}
+}

@@ -69,6 +69,7 @@ func describe(a *API) (d document, err error) {
 	open(doc)
 	markAlwaysReturned(doc.Components.Schemas)
 	describeKinds(doc)
+	describeSituations(doc.Components.Schemas)
 	if d.json, err = json.MarshalIndent(doc, "", "  "); err != nil {
 		return d, fmt.Errorf("describe the API: %w", err)
 	}

@@ -24,7 +24,7 @@ func ignoreReadOnly(t reflect.Type) func(huma.Context, func(huma.Context)) {
 // withoutReadOnly takes one object or a list of them. It returns any other body unchanged.
 func withoutReadOnly(t reflect.Type, doc []byte) []byte {
 	mentions := func(name string) bool { return bytes.Contains(doc, []byte(strconv.Quote(name))) }
-	if !mentions(effect.FieldEffect) && !mentions(readonly.FieldState) {
+	if !mentions(effect.FieldEffect) && !mentions(readonly.FieldState) && !mentions(readonly.FieldSituation) {
 		return doc
 	}
 	var list []json.RawMessage
@@ -43,7 +43,8 @@ func objectWithoutReadOnly(t reflect.Type, doc []byte) []byte {
 	if json.Unmarshal(doc, &fields) != nil {
 		return doc
 	}
-	marks := readonly.Marks{HasState: bytes.HasPrefix(fields[readonly.FieldState], []byte("{"))}
+	isObject := func(name string) bool { return bytes.HasPrefix(fields[name], []byte("{")) }
+	marks := readonly.Marks{HasState: isObject(readonly.FieldState), HasSituation: isObject(readonly.FieldSituation)}
 	_ = json.Unmarshal(fields[effect.FieldEffect], &marks.Effect) // any other value is no mark
 	ignored := readonly.Fields(t, marks)
 	for _, name := range ignored {

@@ -2,17 +2,23 @@ package httpapi
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/readonly"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/situation"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/repository"
@@ -36,6 +42,13 @@ func (a *API) situationSource(ctx context.Context, c caller) situation.Source {
 	}
 	if b := a.readerOf(c, "alerts").services.Alerts; b != nil {
 		s.Alerts = b.Alerts
+		if c.custom == nil || !c.custom.needing(rest.Reads("alerts").Permission).Role.Limited() {
+			s.Delivered = site.services.Alerts.Delivered
+		}
+	}
+	s.Channels = allOf(a.readerOf(c, "channels").services.Objects, notify.Channels)
+	if a.readerOf(c, "routes").services.Objects != nil {
+		s.Routes = allOf(site.services.Objects, alert.Routes) // another team's route uses a channel too
 	}
 	if b := a.readerOf(c, "triggers").Backend; b != nil {
 		s.Triggers = b.Triggers
@@ -61,14 +74,41 @@ func allOf[T any](from subject.Objects, k *resource.Declaration[T]) func(context
 	return func(ctx context.Context) ([]T, error) { return subject.All(ctx, from, k) }
 }
 
+// displayViewKey has the [roleView] through which a display reads.
+type displayViewKey struct{}
+
 func (a *API) situationsForPage(ctx context.Context) situation.Source {
+	if view, ofDisplay := ctx.Value(displayViewKey{}).(*roleView); ofDisplay {
+		return a.situationSource(ctx, caller{custom: view})
+	}
 	v, _ := ctx.Value(visitorKey{}).(visitor)
 	return a.situationSource(ctx, v.caller)
 }
 
 // situationField is a further field of an object, and the query parameter that asks for it.
-// No other reply has it, so it reaches no export and changes no revision.
-const situationField = "situation"
+// No other reply has it, because released clients copy all the fields of an object into exports and
+// compare them with files, and because an ETag stands for the whole reply.
+const situationField = readonly.FieldSituation
+
+// describeSituations adds the field to the schemas of the objects that can have it.
+func describeSituations(registry huma.Registry) {
+	schemaOf := func(t reflect.Type) *huma.Schema { return registry.SchemaFromRef(registry.Schema(t, true, "").Ref) }
+	field := registry.Schema(reflect.TypeFor[situation.Situation](), true, "")
+	for _, t := range []reflect.Type{reflect.TypeFor[situation.Situation](), reflect.TypeFor[situation.Condition]()} {
+		schemaOf(t).AdditionalProperties = nil // replies may grow
+	}
+	field.ReadOnly = true
+	field.Description = "Only in the reply to a GET with situation=true. A request that has it is read without it."
+	for _, k := range kinds.All {
+		if !slices.Contains(situation.Kinds, situation.Kind(k.Describe().Plural)) {
+			continue
+		}
+		c := collectionFor(k)
+		for _, reply := range []reflect.Type{c.get.object, cmp.Or(c.list.item, c.get.object)} {
+			schemaOf(reply).Properties[situationField] = field
+		}
+	}
+}
 
 // situationOption returns that parameter, or nil if the kind's objects have no situation.
 func (r kindRoutes) situationOption() *huma.Param {

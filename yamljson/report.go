@@ -61,6 +61,8 @@ func marksOfOutput(object *yaml.Node) (m readonly.Marks) {
 			m.Effect = effect.Effect(pair[1].Value)
 		case readonly.FieldState:
 			m.HasState = pair[1].Kind == yaml.MappingNode
+		case readonly.FieldSituation:
+			m.HasSituation = pair[1].Kind == yaml.MappingNode
 		}
 	}
 	return m

@@ -6490,6 +6490,10 @@ components:
         runbook:
           description: What to do if it fails, or a link to that.
           type: string
+        situation:
+          $ref: "#/components/schemas/SituationSituation"
+          description: Only in the reply to a GET with situation=true. A request that has it is read without it.
+          readOnly: true
         skip:
           description: Skip it at its turn.
           type: boolean
@@ -6560,6 +6564,10 @@ components:
           format: int64
           minimum: 0
           type: integer
+        situation:
+          $ref: "#/components/schemas/SituationSituation"
+          description: Only in the reply to a GET with situation=true. A request that has it is read without it.
+          readOnly: true
       required:
         - id
         - revision
@@ -8003,6 +8011,10 @@ components:
         scrape:
           $ref: "#/components/schemas/MonitoringScrape"
           description: Stores all metrics of an exporter.
+        situation:
+          $ref: "#/components/schemas/SituationSituation"
+          description: Only in the reply to a GET with situation=true. A request that has it is read without it.
+          readOnly: true
         snmp:
           $ref: "#/components/schemas/MonitoringSNMP"
           description: Reads SNMP variables.
@@ -9415,6 +9427,10 @@ components:
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type: array
+        situation:
+          $ref: "#/components/schemas/SituationSituation"
+          description: Only in the reply to a GET with situation=true. A request that has it is read without it.
+          readOnly: true
         snmp:
           $ref: "#/components/schemas/SNMPAccess"
           description: Its own SNMP settings.
@@ -9512,6 +9528,10 @@ components:
         name:
           description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
+        situation:
+          $ref: "#/components/schemas/SituationSituation"
+          description: Only in the reply to a GET with situation=true. A request that has it is read without it.
+          readOnly: true
         subject:
           description: Go template of the subject line.
           type: string
@@ -12288,6 +12308,73 @@ components:
         - job
         - state
       type: object
+    SituationCondition:
+      properties:
+        agent:
+          description: The node for whose agent it waits.
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        also:
+          description: What else would no longer be silenced or paused without that object.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        by:
+          description: Who caused it, if the caller may see that.
+          type: string
+        is:
+          description: What holds.
+          enum:
+            - failing
+            - waiting
+            - maintenance
+            - unmanaged
+            - paused
+            - silenced
+          type: string
+        object:
+          description: What causes it, such as silences/rack-move. Removing or changing that ends it.
+          type: string
+        partly:
+          description: It holds for only some of the object's alerts, checks or triggers.
+          type: boolean
+        problem:
+          $ref: "#/components/schemas/Fact"
+          description: Why it is failing.
+        reason:
+          description: The author's comment, if the caller may see it.
+          type: string
+        recurs:
+          description: That object also has later periods.
+          type: boolean
+        since:
+          description: When it began.
+          format: date-time
+          type: string
+        until:
+          description: When it ends by itself.
+          format: date-time
+          type: string
+      required:
+        - is
+      type: object
+    SituationSituation:
+      properties:
+        conditions:
+          description: What else holds for the object now, the most urgent first.
+          items:
+            $ref: "#/components/schemas/SituationCondition"
+          type: array
+        state:
+          description: The priority of a node or monitor, or the result of a job unit's newest session. A trigger is active, paused, waiting or failing, and a channel is ok, unknown, unused or failing.
+          type: string
+      required:
+        - conditions
+      type: object
     SnmpagentVariable:
       properties:
         label:
@@ -13616,6 +13703,10 @@ components:
         schedule:
           $ref: "#/components/schemas/Schedule"
           description: Starts at times.
+        situation:
+          $ref: "#/components/schemas/SituationSituation"
+          description: Only in the reply to a GET with situation=true. A request that has it is read without it.
+          readOnly: true
         start:
           $ref: "#/components/schemas/JobStart"
           description: What it starts.
@@ -13804,6 +13895,10 @@ components:
           description: The last session that it started.
           readOnly: true
           type: string
+        situation:
+          $ref: "#/components/schemas/SituationSituation"
+          description: Only in the reply to a GET with situation=true. A request that has it is read without it.
+          readOnly: true
         start:
           $ref: "#/components/schemas/JobStart"
           description: What it starts.

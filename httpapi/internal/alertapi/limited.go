@@ -231,6 +231,10 @@ func (v limited) AcknowledgeByLink(context.Context, subject.Actor, uint64, strin
 	return v.Closed("AcknowledgeByLink")
 }
 
+func (v limited) Delivered(context.Context, []string) (map[string]bool, error) {
+	return nil, v.Closed("Delivered")
+}
+
 func (v limited) ListEventNotes(context.Context, record.Range) ([]eventnote.Note, error) {
 	return nil, v.Closed("ListEventNotes")
 }

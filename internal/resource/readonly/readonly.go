@@ -14,6 +14,9 @@ import (
 // FieldState is the field by which the status of an object is recognised.
 const FieldState = "state"
 
+// FieldSituation is the field that a GET adds to an object on request.
+const FieldSituation = "situation"
+
 // reportFields are those of the report of a write.
 var reportFields = []string{effect.FieldEffect, effect.FieldChanges, "differences", "dry_run"}
 
@@ -28,12 +31,17 @@ type Marks struct {
 	Effect effect.Effect
 	// HasState is true if the value of [FieldState] is an object.
 	HasState bool
+	// HasSituation is true if the value of [FieldSituation] is an object.
+	HasSituation bool
 }
 
 // Fields returns the fields to ignore in an object of type t.
 func Fields(t reflect.Type, m Marks) (names []string) {
 	if m.Effect.Valid() {
 		names = slices.Clone(reportFields)
+	}
+	if m.HasSituation {
+		names = append(names, FieldSituation)
 	}
 	status := statusTypes[t]
 	if status == nil || !m.HasState {

@@ -54,6 +54,19 @@ func (s *Site) addTrigger(t *futago.TriggerStatus, waits []wait, others bool) {
 			s.hold(name, w.Condition)
 		}
 	}
+	if s.kind == Triggers {
+		s.states[name] = triggerState(s.held[name])
+	}
+}
+
+// Active is the state of a trigger that nothing keeps from starting its unit.
+const Active = "active"
+
+func triggerState(held []Condition) string {
+	if len(held) == 0 {
+		return Active
+	}
+	return string(held[0].Is)
 }
 
 // wait is an open session in which nothing has begun, because an agent is missing.

@@ -11,32 +11,50 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 )
 
+// monitor is a policy whose uses are replaced by a set, so that asking it about a node takes no search.
+type monitor struct {
+	*monitoring.Policy
+	pausedOn map[futago.FacilityID]bool
+}
+
+func newMonitor(stored monitoring.Monitor) *monitor {
+	m := &monitor{pausedOn: map[futago.FacilityID]bool{}}
+	for _, use := range stored.Uses {
+		if use.Paused {
+			m.pausedOn[use.Node] = true
+		}
+	}
+	stored.Uses = nil
+	m.Policy = monitoring.NewPolicy(&stored)
+	return m
+}
+
 func (s *Site) readPolicies(ctx context.Context, from Source) error {
 	monitors, err := listOf(ctx, from.Monitors)
-	s.monitors = make(map[string]*monitoring.Policy, len(monitors))
+	s.monitors = make(map[string]*monitor, len(monitors))
+	s.monitorsOn = map[futago.FacilityID][]*monitor{}
 	for i := range monitors {
-		s.monitors[monitors[i].Name] = monitoring.NewPolicy(&monitors[i])
+		m := newMonitor(monitors[i])
+		s.monitors[m.Name] = m
+		s.monitorsOn[m.On] = append(s.monitorsOn[m.On], m)
 	}
 	return err
 }
 
-// checks reports whether a monitor checks a node now.
-func (s *Site) checks(m *monitoring.Policy, node futago.FacilityID) bool {
-	if m.Disabled || m.On != node && !slices.Contains(s.nodes.ScopesOf(node), m.On) {
+// enabledFor reports whether neither an exception nor a paused use keeps a monitor from one of its nodes.
+func (s *Site) enabledFor(m *monitor, node futago.FacilityID) bool {
+	if m.pausedOn[node] {
 		return false
 	}
 	_, enabled := m.ForNode(s.nodes, node)
 	return enabled
 }
 
-// checkedBy reports whether a monitor that meets a test checks a node.
+// checkedBy reports whether a monitor that meets a test checks a node now.
 func (s *Site) checkedBy(node futago.FacilityID, meets func(name string) bool) bool {
-	for name, m := range s.monitors {
-		if meets(name) && s.checks(m, node) {
-			return true
-		}
-	}
-	return false
+	checks := func(m *monitor) bool { return !m.Disabled && meets(m.Name) && s.enabledFor(m, node) }
+	checksAt := func(place futago.FacilityID) bool { return slices.ContainsFunc(s.monitorsOn[place], checks) }
+	return checksAt(node) || slices.ContainsFunc(s.nodes.ScopesOf(node), checksAt)
 }
 
 func (s *Site) readNodes(ctx context.Context, from Source) error {
@@ -61,6 +79,7 @@ func (s *Site) readNodes(ctx context.Context, from Source) error {
 // pausesOfNodes returns each node's paused uses of templates, and the disabled monitors that would check it.
 func (s *Site) pausesOfNodes() map[futago.FacilityID][]Condition {
 	pauses := map[futago.FacilityID][]Condition{}
+	known := map[futago.FacilityID]bool{} // all the paused uses of a node are one condition
 	for _, name := range slices.Sorted(maps.Keys(s.monitors)) {
 		m := s.monitors[name]
 		for _, node := range s.pausedBy(m) {
@@ -70,14 +89,10 @@ func (s *Site) pausesOfNodes() map[futago.FacilityID][]Condition {
 			}
 			pauses[node] = append(pauses[node], c)
 		}
-		for _, use := range m.Uses {
-			if !use.Paused {
-				continue
-			}
-			object := PausedUses + string(use.Node)
-			known := slices.ContainsFunc(pauses[use.Node], func(c Condition) bool { return c.Object == object })
-			if !known {
-				pauses[use.Node] = append(pauses[use.Node], Condition{Is: Paused, Object: object})
+		for node := range m.pausedOn {
+			if !known[node] {
+				known[node] = true
+				pauses[node] = append(pauses[node], Condition{Is: Paused, Object: PausedUses + string(node)})
 			}
 		}
 	}
@@ -85,13 +100,12 @@ func (s *Site) pausesOfNodes() map[futago.FacilityID][]Condition {
 }
 
 // pausedBy returns the nodes that a monitor would check if it were not disabled.
-func (s *Site) pausedBy(m *monitoring.Policy) (nodes []futago.FacilityID) {
+func (s *Site) pausedBy(m *monitor) (nodes []futago.FacilityID) {
 	if !m.Disabled {
 		return nil
 	}
 	for _, node := range s.nodes.Nodes(m.On) {
-		_, enabled := m.ForNode(s.nodes, node)
-		if enabled {
+		if s.enabledFor(m, node) {
 			nodes = append(nodes, node)
 		}
 	}
@@ -143,12 +157,7 @@ func (s *Site) nodeSilences(node futago.FacilityID) []Condition {
 func (s *Site) readMonitors(ctx context.Context, from Source) error {
 	err := s.readPolicies(ctx, from)
 	for name, m := range s.monitors {
-		paused := 0
-		for _, use := range m.Uses {
-			if use.Paused {
-				paused++
-			}
-		}
+		paused := len(m.pausedOn)
 		switch {
 		case m.Disabled:
 			s.hold(name, Condition{Is: Paused, Object: string(Monitors) + "/" + name})
@@ -170,7 +179,7 @@ func (s *Site) monitorSilences(name string) []Condition {
 	wholeNodes := map[*silence]int{}
 	for _, node := range s.nodes.Nodes(m.On) {
 		n, visible := s.silences.own.Node(node)
-		if _, enabled := m.ForNode(s.nodes, node); !visible || n.Unmanaged || !enabled {
+		if !visible || n.Unmanaged || !s.enabledFor(m, node) {
 			continue
 		}
 		found.whole = false

@@ -4,15 +4,13 @@ package situation
 
 import (
 	"context"
-	"math"
 	"slices"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/repository"
 )
@@ -34,9 +32,8 @@ var Kinds = []Kind{Nodes, Monitors, Jobs, Triggers, Channels}
 
 // Situation is an object's state, and what else holds for it now.
 type Situation struct {
-	// State is the priority of a node or monitor, or the result of a job unit's newest session.
-	State      string      `json:"state,omitempty"`
-	Conditions []Condition `json:"conditions"`
+	State      string      `json:"state,omitempty" doc:"The priority of a node or monitor, or the result of a job unit's newest session. A trigger is active, paused, waiting or failing, and a channel is ok, unknown, unused or failing."`
+	Conditions []Condition `json:"conditions" nullable:"false" doc:"What else holds for the object now, the most urgent first."`
 }
 
 // Word names a condition.
@@ -54,23 +51,17 @@ const (
 
 // Condition is one thing that holds for an object.
 type Condition struct {
-	Is Word `json:"is"`
-	// Partly says that it holds for only some of the object's alerts, checks or triggers.
-	Partly bool `json:"partly,omitempty"`
-	// By and Reason are empty if the reader may not see them.
-	By     string    `json:"by,omitempty"`
-	Reason string    `json:"reason,omitempty"`
-	Since  time.Time `json:"since,omitzero"`
-	Until  time.Time `json:"until,omitzero"`
-	// Agent is the node for whose agent it waits.
-	Agent   futago.FacilityID `json:"agent,omitempty"`
-	Problem *futago.Fact      `json:"problem,omitempty"`
-	// Object is what causes it, such as silences/rack-move. Removing or changing that ends it.
-	Object string `json:"object,omitempty"`
-	// Also names what else would no longer be silenced or paused without that object.
-	Also []string `json:"also,omitempty"`
-	// Recurs says that the object also has later periods.
-	Recurs bool `json:"recurs,omitempty"`
+	Is      Word              `json:"is" enum:"failing,waiting,maintenance,unmanaged,paused,silenced" doc:"What holds."`
+	Partly  bool              `json:"partly,omitempty" doc:"It holds for only some of the object's alerts, checks or triggers."`
+	By      string            `json:"by,omitempty" doc:"Who caused it, if the caller may see that."`
+	Reason  string            `json:"reason,omitempty" doc:"The author's comment, if the caller may see it."`
+	Since   time.Time         `json:"since,omitzero" doc:"When it began."`
+	Until   time.Time         `json:"until,omitzero" doc:"When it ends by itself."`
+	Agent   futago.FacilityID `json:"agent,omitempty" doc:"The node for whose agent it waits."`
+	Problem *futago.Fact      `json:"problem,omitempty" doc:"Why it is failing."`
+	Object  string            `json:"object,omitempty" doc:"What causes it, such as silences/rack-move. Removing or changing that ends it."`
+	Also    []string          `json:"also,omitempty" doc:"What else would no longer be silenced or paused without that object."`
+	Recurs  bool              `json:"recurs,omitempty" doc:"That object also has later periods."`
 }
 
 // PausedUses begins the Object of a node whose own uses of templates are paused. Its ID follows.
@@ -101,6 +92,10 @@ type Source struct {
 	Sessions func(context.Context, futago.SessionQuery) (futago.SessionPage, error)
 	Session  func(context.Context, string) (futago.SessionDetail, error)
 	Run      func(context.Context, string) (futago.Run, error)
+	Channels func(context.Context) ([]notify.Channel, error)
+	Routes   func(context.Context) ([]alert.Route, error)
+	// Delivered is [alert.Delivered]. It is nil unless the reader sees the alerts of all channels.
+	Delivered func(context.Context, []string) (map[string]bool, error)
 	// Audit is the whole trail. Shown returns a change as the reader may see it, if at all.
 	Audit func(context.Context, access.Query) (access.Page, error)
 	Shown func(access.Change) (access.Change, bool)
@@ -120,8 +115,12 @@ type Site struct {
 	silences silences
 	// held has all conditions but silences, by the name of the object.
 	held map[string][]Condition
+	// states has those of triggers and channels.
+	states map[string]string
+	// monitorsOn has the monitors by their node or scope.
+	monitorsOn map[futago.FacilityID][]*monitor
 	// monitors and triggers are by name.
-	monitors map[string]*monitoring.Policy
+	monitors map[string]*monitor
 	triggers map[string]*futago.TriggerStatus
 	// unitNodes is only read while a silence names nodes.
 	unitNodes map[futago.JobID][]futago.FacilityID
@@ -129,7 +128,7 @@ type Site struct {
 
 // Read reads what the conditions of a kind follow from.
 func Read(ctx context.Context, from Source, kind Kind) (*Site, error) {
-	s := &Site{kind: kind, held: map[string][]Condition{}}
+	s := &Site{kind: kind, held: map[string][]Condition{}, states: map[string]string{}}
 	var err error
 	if s.nodes, err = from.Nodes(ctx); err != nil {
 		return nil, err
@@ -172,30 +171,5 @@ func (s *Site) Of(name string) []Condition {
 	return slices.Concat(s.held[name], silenced)
 }
 
-const channelFailing = "channel-failing"
-
-func (s *Site) readChannels(ctx context.Context, from Source) error {
-	if from.Alerts == nil {
-		return nil
-	}
-	// With a cursor, no monitor is asked for its status.
-	page, err := from.Alerts(ctx, alert.Query{Name: channelFailing, Cursor: math.MaxUint64, Limit: futago.MaxPage})
-	for i := range page.Alerts {
-		if a := &page.Alerts[i]; a.Source == alert.FromSystem {
-			said := alert.Said(a.Source, a.Message, a.Fact)
-			if fact.Is(said, alertfact.ChannelFailing) && said.Cause != nil {
-				said = said.Cause
-			}
-			s.hold(a.Key, Condition{Is: Failing, Partly: a.Partial, Since: a.Since, Problem: said})
-		}
-	}
-	return err
-}
-
-func (s *Site) channelSilences(name string) []Condition {
-	var found coverers
-	for _, silence := range s.silences.unplaced {
-		found.add(silence, silence.Coverage(s.nodes, alert.Possible{Names: []string{channelFailing}, Key: name}))
-	}
-	return found.conditions(found.whole, func(x *silence) []string { return x.reach })
-}
+// State returns that of a trigger or channel. It is empty if the reader may not see it.
+func (s *Site) State(name string) string { return s.states[name] }

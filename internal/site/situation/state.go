@@ -51,7 +51,7 @@ func Describe(ctx context.Context, from Source, kind Kind, names []string) ([]Si
 	if err != nil {
 		return nil, err
 	}
-	stateOf, err := statesOf(ctx, from, kind)
+	stateOf, err := site.statesOf(ctx, from)
 	list := make([]Situation, len(names))
 	for i := 0; err == nil && i < len(names); i++ {
 		list[i].Conditions = append([]Condition{}, site.Of(names[i])...)
@@ -64,7 +64,8 @@ func Describe(ctx context.Context, from Source, kind Kind, names []string) ([]Si
 }
 
 // statesOf returns what finds an object's state. That is empty if the reader may not see it.
-func statesOf(ctx context.Context, from Source, kind Kind) (stateOf func(string) (string, error), err error) {
+func (s *Site) statesOf(ctx context.Context, from Source) (stateOf func(string) (string, error), err error) {
+	kind := s.kind
 	var results monitoring.Page
 	if from.Results != nil && (kind == Nodes || kind == Monitors) {
 		if results, err = from.Results(ctx, monitoring.Query{Summary: true}); err != nil {
@@ -82,7 +83,7 @@ func statesOf(ctx context.Context, from Source, kind Kind) (stateOf func(string)
 	case kind == Jobs && from.Sessions != nil:
 		return func(name string) (string, error) { return unitState(ctx, from, futago.JobID(name)) }, nil
 	}
-	return func(string) (string, error) { return "", nil }, nil
+	return func(name string) (string, error) { return s.State(name), nil }, nil
 }
 
 func unitState(ctx context.Context, from Source, unit futago.JobID) (string, error) {

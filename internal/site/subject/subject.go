@@ -129,6 +129,8 @@ type Alerts interface {
 	AcknowledgeByLink(ctx context.Context, a Actor, id uint64, owner string) error
 	// TestChannel tests the stored channel, or a draft unless that is nil.
 	TestChannel(ctx context.Context, name string, draft json.RawMessage) error
+	// Delivered is [alert.Delivered].
+	Delivered(ctx context.Context, channels []string) (map[string]bool, error)
 
 	TestRules(ctx context.Context, d eventrule.Draft) (eventrule.Report, error)
 	DiscardCounts(ctx context.Context) ([]eventrule.DiscardCount, error)

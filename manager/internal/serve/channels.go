@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/catalog"
@@ -43,4 +44,13 @@ func (s Alerts) TestChannel(ctx context.Context, name string, draft json.RawMess
 		return futago.Errorf(futago.CodeConflict, "channel %q failed from manager %s: %v", name, s.Env.Member, err)
 	}
 	return nil
+}
+
+// Delivered reports for some channels whether their last finished message arrived.
+func (s Alerts) Delivered(ctx context.Context, channels []string) (map[string]bool, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
+	}
+	return alert.Delivered(ctx, replica.Records(), channels)
 }
