@@ -312,9 +312,7 @@ func (c *console) render(w http.ResponseWriter, status int, name string, p page)
 // is a template that is called like its element, and gets what the page does.
 func (c *console) show(w http.ResponseWriter, r *http.Request, name string, p page) error {
 	p.Path, p.Refresh = r.URL.RequestURI(), true
-	ctx := r.Context()
-	p.nodes = sync.OnceValues(func() (*repository.Index, error) { return c.o.Backend.Repository(ctx) })
-	p.situations = c.situationsFor(r)
+	c.addReaders(&p, r)
 	if part := r.Header.Get(partHeader); part != "" {
 		t := templatesOf(name)
 		if t.Lookup("part-"+part) == nil {
@@ -328,6 +326,13 @@ func (c *console) show(w http.ResponseWriter, r *http.Request, name string, p pa
 	p.Gap = c.gap(r, searches && list.foundNothing())
 	c.render(w, cmp.Or(p.Status, http.StatusOK), name, p)
 	return nil
+}
+
+// addReaders lets a page's templates read the nodes and the situations.
+func (c *console) addReaders(p *page, r *http.Request) {
+	ctx := r.Context()
+	p.nodes = sync.OnceValues(func() (*repository.Index, error) { return c.o.Backend.Repository(ctx) })
+	p.situations = c.situationsFor(r)
 }
 
 // partHeader names the part of a page that the script wants.

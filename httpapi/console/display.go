@@ -44,6 +44,7 @@ func (c *console) wallPage(w http.ResponseWriter, r *http.Request, visit *displa
 	}
 	b.Wall, b.Display, b.Stale = true, &visit.Display, status != http.StatusOK
 	p := page{Title: "Overview", Name: visit.Title, Body: b}
+	c.addReaders(&p, r)
 	if wantsRenewal(r) {
 		c.write(w, status, templatesOf("overview"), "wall", p)
 		return

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago"
 	audit "github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/site/timeline"
@@ -79,11 +80,21 @@ func TestProblemLeavesOutCommands(t *testing.T) {
 		{fact.Sentence("no agent is connected; see futago agents"), "no agent is connected", ""},
 		{fact.Output(plugin), plugin, ""},
 		{fact.Output("first\nsecond"), "first", "first\nsecond"},
+		{alertfact.Failover.New("a", "b", nil, fact.Sentence("manager b took over"), nil), "manager b took over", ""},
 		{nil, "", ""},
 	} {
 		heading, background := problemIn(fact.English)(c.f), backgroundIn(fact.English)(c.f)
 		if heading != c.heading || background != c.background {
 			t.Errorf("got %q and %q, want %q and %q", heading, background, c.heading, c.background)
 		}
+	}
+}
+
+func TestSettingsHaveACellForEachHeading(t *testing.T) {
+	text := func(listedObject) string { return "failing" }
+	columns := []column[listedObject]{{Title: "Name", Text: text}, {Text: text}, {Title: "Kind", Text: text}}
+	list := objectList{table: &table[listedObject]{columns: columns}}
+	if cells := list.Cells(nil); len(cells) != 1 || cells[0].Title != "Kind" {
+		t.Errorf("the cells after the name are %+v", cells)
 	}
 }

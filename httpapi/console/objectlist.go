@@ -101,6 +101,9 @@ func (l *objectList) Name(o listedObject) string { return l.columns[0].Text(o) }
 // Cells returns the other columns of an object.
 func (l *objectList) Cells(o listedObject) (cells []objectCell) {
 	for _, c := range l.columns[1:] {
+		if c.Title == "" { // it only serves the filter
+			continue
+		}
 		cell := objectCell{Title: c.Title, Text: c.Text(o)}
 		cell.Problem = c.Translated && cell.Text == unrouted
 		cell.Own = c.Translated && c.Key == "kind"

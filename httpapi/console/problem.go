@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/monitoring"
@@ -75,7 +76,7 @@ func backgroundIn(language *fact.Language) func(*futago.Fact) string {
 		for i, statement := range statementsOf(f) {
 			part := withoutHint(statement, text(statement))
 			if i == 0 && whole {
-				part = language.Advice(statement)
+				part = adviceOf(language, statement)
 			}
 			if part != "" {
 				parts = append(parts, part)
@@ -84,6 +85,17 @@ func backgroundIn(language *fact.Language) func(*futago.Fact) string {
 		return strings.Join(parts, language.Semicolon)
 	}
 }
+
+// adviceOf leaves out the advice that [alertBody.NextStep] replaces.
+func adviceOf(language *fact.Language, f *futago.Fact) string {
+	if fact.Is(f, alertfact.Failover) {
+		return ""
+	}
+	return language.Advice(f)
+}
+
+// aboutCluster are the built-in alerts whose details are on the cluster's page.
+var aboutCluster = []string{"redundancy", "failover", "no-quorum"}
 
 // nextStep is the page on which a built-in alert is dealt with.
 type nextStep struct{ Title, Link string }
@@ -94,7 +106,7 @@ func (b *alertBody) NextStep() *nextStep {
 	case !b.Open():
 	case b.Source == alert.FromSystem && b.Name == "channel-failing":
 		return &nextStep{"Test the channel", objectSuggestion("channels", b.Key).URL}
-	case b.Source == alert.FromSystem && b.Name == "redundancy":
+	case b.Source == alert.FromSystem && slices.Contains(aboutCluster, b.Name):
 		return &nextStep{"Open the cluster status", "/cluster"}
 	case b.Name == monitoring.AgentConnection && b.Row.Registered:
 		return &nextStep{"Show its agent", "/nodes/" + url.PathEscape(b.Node) + "#tab-settings"}

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/site/situation"
 )
 
@@ -52,6 +53,8 @@ type situationView struct {
 	// Of is the object's path in the API.
 	Of         string
 	Conditions []conditionView
+	// Delivers says that it is a channel whose last message arrived.
+	Delivers bool
 	// Unread is why the conditions are not known.
 	Unread *futago.Error
 }
@@ -61,9 +64,16 @@ func (v situationView) Badges() []conditionView {
 	return slices.CompactFunc(slices.Clone(v.Conditions), func(a, b conditionView) bool { return a.Is == b.Is })
 }
 
+// Has reports whether a condition holds, at least partly.
+func (v situationView) Has(is situation.Word) bool {
+	return slices.ContainsFunc(v.Conditions, func(c conditionView) bool { return c.Is == is })
+}
+
 type conditionView struct {
 	situation.Condition
 	MayEnd bool
+	// Monitor names the one whose pause holds for a node.
+	Monitor string
 }
 
 // Word is its name on every page.
@@ -91,11 +101,11 @@ func (p page) conditionOf(c situation.Condition) conditionView {
 	case !caused:
 		return conditionView{Condition: c}
 	case c.Is == situation.Maintenance:
-		return conditionView{c, p.Caller.Role == futago.RoleAdmin}
+		return conditionView{Condition: c, MayEnd: p.Caller.Role == futago.RoleAdmin}
 	case strings.HasPrefix(c.Object, situation.PausedUses):
 		plural = "monitors"
 	}
-	return conditionView{c, p.Writes(plural)}
+	return conditionView{Condition: c, MayEnd: p.Writes(plural)}
 }
 
 func (p page) situationOf(kind situation.Kind, name string, attributed bool) situationView {
@@ -113,8 +123,13 @@ func (p page) situationOf(kind situation.Kind, name string, attributed bool) sit
 		_ = p.situations.attribute(conditions) // they hold without their authors
 	}
 	for _, c := range conditions {
-		v.Conditions = append(v.Conditions, p.conditionOf(c))
+		shown := p.conditionOf(c)
+		if monitor, found := strings.CutPrefix(c.Object, string(situation.Monitors)+"/"); found && kind == situation.Nodes {
+			shown.Monitor = monitor
+		}
+		v.Conditions = append(v.Conditions, shown)
 	}
+	v.Delivers = site.State(name) == string(alert.OK)
 	return v
 }
 
@@ -166,6 +181,34 @@ func (p page) SilenceNotices() (list []silenceNotice) {
 	}
 	for _, n := range site.Notices() {
 		list = append(list, silenceNotice{n, p.conditionOf(n.Condition)})
+	}
+	return list
+}
+
+// nodesWith are the nodes that have one badge.
+type nodesWith struct {
+	Badge conditionView
+	Nodes []futago.FacilityID
+}
+
+// HeldNodes names the reader's nodes by their badges, because a wall has no pointer that would show the title of a cell.
+func (p page) HeldNodes() (list []nodesWith) {
+	x, err := p.nodes()
+	if err != nil {
+		return nil // the overview reports it
+	}
+	for _, id := range x.Nodes(futago.ScopeAll) {
+		for _, badge := range p.Situation(string(situation.Nodes), string(id)).Badges() {
+			i := slices.IndexFunc(list, func(n nodesWith) bool { return n.Badge.Word() == badge.Word() })
+			if i < 0 {
+				i, list = len(list), append(list, nodesWith{Badge: badge})
+			}
+			list[i].Nodes = append(list[i].Nodes, id)
+		}
+	}
+	slices.SortFunc(list, func(a, b nodesWith) int { return cmp.Compare(a.Badge.Word(), b.Badge.Word()) })
+	for i := range list {
+		list[i].Nodes = byName(list[i].Nodes, func(id futago.FacilityID) futago.FacilityID { return id })
 	}
 	return list
 }

@@ -14,7 +14,7 @@ const shared = {
   enrolment: "enrolment.js",
   buildForm: "form.js",
   formPage: "formpage.js",
-  removeNode: "noderemoval.js",
+  removeNodes: "noderemoval.js",
   metricPanel: "panel.js",
   uses: "uses.js",
   Idiomorph: "idiomorph.js",

@@ -320,7 +320,7 @@
       );
     }
     async function remove() {
-      if (plural === "nodes") return removeNode(name).then(() => page.report());
+      if (plural === "nodes") return (await removeNodes([name])) ? location.assign("/nodes") : page.report();
       await call("DELETE", `${pathOf(name)}?dry_run=true`, null, unchanged);
       if (
         !(await ui.confirm(

@@ -3,7 +3,8 @@
 (() => {
   const $ = (selector) => document.querySelector(selector);
   const objectPath = (plural, name) => `/api/v1/${plural}/${encodeURIComponent(name)}`;
-  const maxNamed = 100; // nodes in a silence or a graph
+  const maxNamed = 100; // nodes in one silence or graph
+  const maxDescribed = 20; // silences in a question
   const fieldError = (field, message) => Object.assign(new Error(message), { field });
 
   // outcomeOf reports an action on some alerts under the name of its button.
@@ -192,12 +193,25 @@
       });
     return [t("Silenced every week: {}.", calendar.description), warning];
   }
+  // selection has the nodes that were selected in their list, if they are too many for the form's field.
+  const selection = new URLSearchParams(location.search).has("selection")
+    ? JSON.parse(sessionStorage.getItem("selection"))
+    : null;
+  // divide returns as many silences as it takes to name all the nodes of one.
+  const divide = (whole) =>
+    Array.from({ length: Math.ceil(whole.on.length / maxNamed) }, (_, i) => ({
+      ...whole,
+      name: `${whole.name}-${i + 1}`,
+      on: whole.on.slice(i * maxNamed, (i + 1) * maxNamed),
+    }));
   async function silenceOnce(f, selector) {
     const [from, until] = period(f),
       name = `silence-${ui.formatTime(from).replace(/\D/g, "").slice(0, 8)}-${crypto.randomUUID().slice(0, 4)}`;
     const body = { name, ...selector, comment: f.comment.value, from: f.from.value.trim() ? from : undefined, until };
     const { warning } = await ui.temporarily(body, (s) =>
-      ui.api("PUT", objectPath("silences", name), s, { "If-None-Match": "*" }),
+      selection
+        ? ui.api("POST", "/api/v1/silences", divide(s))
+        : ui.api("PUT", objectPath("silences", name), s, { "If-None-Match": "*" }),
     );
     return [t("Silenced from {} to {}.", ui.formatTime(from), ui.formatTime(until)), warning];
   }
@@ -244,19 +258,23 @@
     } catch (e) {
       f.period.value = e.message;
     }
-    if (query === location.search) return;
+    if (selection || query === location.search) return;
     history.replaceState(null, "", query);
     ui.refresh();
   }
   const silence = $("#silence-form");
+  if (silence && selection) {
+    Object.assign(silence.elements.on, { disabled: true, value: t("Selected nodes: {}", selection.length) });
+    silence.elements.repeat?.closest("label").remove(); // a scope suits what recurs
+  }
   silence?.addEventListener("input", previewSilence, true);
   if (silence?.dataset.edit)
     editSilence(silence.dataset.edit).catch(async (e) => ui.toast(await errorText(e.message), "bad"));
   else if (silence) previewSilence();
   ui.submits(silence, async (f) => {
-    await ui.resolveNodes(f.on); // its text may come from the page's address
+    if (!selection) await ui.resolveNodes(f.on); // its text may come from the page's address
     if (f.on.nodeProblem) throw fieldError("on", f.on.nodeProblem);
-    const on = f.on.value.split(/[\s,]+/).filter(Boolean),
+    const on = selection ?? f.on.value.split(/[\s,]+/).filter(Boolean),
       alerts = f.name.value.split(/[\s,]+/).filter(Boolean);
     const namedNone = edited && !edited.shown.on && !edited.shown.name; // it selects by other fields
     if (!on.length && !alerts.length && !namedNone)
@@ -286,31 +304,30 @@
     done(verb === "disable" ? t("Monitors paused: {}", names.length) : t("Monitors resumed: {}", names.length));
   });
 
+  // describeSilence names a silence with what it covers.
+  function describeSilence({ name, on, alerts, units, subject, variables, labels, comment, calendar }) {
+    const places = on ?? [subject?.node, !subject && !variables && !labels && t("Everywhere")].filter(Boolean),
+      only = [...(alerts ?? []), ...(units ?? []), subject?.name].filter(Boolean);
+    const covered = [ui.listed(places), ui.listed(only), comment, calendar && t("Its later periods are removed too.")];
+    return `${name}: ${covered.filter(Boolean).join(" · ")}`;
+  }
   ui.submits($("#end-form"), async () => {
-    const names = await selected($("#end-form"));
-    if (!(await ui.confirm(t("End the selected silences ({})?", names.length)))) return;
+    const names = await selected($("#end-form")),
+      chosen = (await ui.api("GET", "/api/v1/silences")).reply.filter((s) => names.includes(s.name));
+    const lines = chosen.slice(0, maxDescribed).map(describeSilence);
+    if (chosen.length > maxDescribed) lines.push(t("{} more are not shown.", chosen.length - maxDescribed));
+    if (!(await ui.confirm(t("End the selected silences ({})?", names.length), lines))) return;
     const most = 1000; // of one request
     for (let i = 0; i < names.length; i += most) {
       await ui.api("POST", "/api/v1/silences/removals", names.slice(i, i + most)).catch((e) => {
         throw i ? new Error(`${t("Silences ended: {}", i)} / ${names.length}. ${e.message}`) : e;
       });
     }
+    for (const { name, calendar } of chosen) if (calendar === name) await removeCalendar(name);
     done(t("Silences ended: {}", names.length));
   });
 
   const nodes = $("#node-form");
-  async function removeNodes() {
-    const ids = await selected(nodes);
-    if (
-      !(await ui.confirm(t("Remove the selected nodes ({})?", ids.length), [
-        ids.slice(0, 20).join(", ") + (ids.length > 20 ? ", …" : ""),
-        t("Their history stays. A new site or host with one of these IDs continues it."),
-      ]))
-    )
-      return;
-    await ui.api("POST", "/api/v1/repository/removals", ids);
-    done(t("Nodes removed: {}", ids.length));
-  }
   ui.submits($("#edit-nodes form"), async (f) => {
     const ids = await selected(nodes),
       variable = f.variable.value.trim(),
@@ -324,15 +341,16 @@
     done(t("Nodes updated: {}", ids.length));
   });
   ui.submits(nodes, async (f, verb) => {
-    if (verb === "remove") return removeNodes();
+    if (verb === "remove") return (await removeNodes(await selected(nodes))) && location.reload();
     const query = new URLSearchParams(location.search),
       wholeScope = f.all.checked && !f.except && !query.get("search") && !query.get("state");
     const ids = wholeScope ? [nodes.dataset.scope] : await selected(nodes);
-    if (verb === "template") {
+    const many = ids.length > maxNamed;
+    if (verb === "template" || (verb === "silence" && many)) {
       sessionStorage.setItem("selection", JSON.stringify(ids)); // an address has no room for thousands
-      return location.assign("/add/template?selection");
+      return location.assign(verb === "template" ? "/add/template?selection" : "/silences?on=&selection");
     }
-    if (ids.length > maxNamed) throw new Error(t("For more than {} nodes, add them to a scope first.", maxNamed));
+    if (many) throw new Error(t("A graph compares up to {} selected nodes. Select fewer, or a whole scope.", maxNamed));
     location.assign(verb === "silence" ? `/silences?on=${ids}` : `/explore?on=${ids.join(", ")}&top=${maxNamed}`);
   });
   ui.submits($("#to-scope form"), async (f) => {

@@ -1,14 +1,14 @@
 "use strict";
-// removeNode says what removing a site or host does, or what prevents it, and removes it if the reader agrees.
-const removeNode = (() => {
-  const { h } = ui,
-    pathOf = (plural, name) => `/api/v1/${plural}/${encodeURIComponent(name)}`;
-  // read resolves to nothing if the role may not see a thing.
-  const read = (path) =>
-    ui.api("GET", path).then(
+// removeNodes says what removing some sites or hosts ends, or what prevents it, and removes them if the reader agrees.
+const removeNodes = (() => {
+  const { h, listed } = ui;
+  // read resolves to an empty list if the role may not see a kind.
+  const read = (plural) =>
+    ui.api("GET", `/api/v1/${plural}`).then(
       (r) => r.reply,
       (e) => {
         if (![403, 404].includes(e.status)) throw e;
+        return [];
       },
     );
   const withLink = (text, page) =>
@@ -23,88 +23,112 @@ const removeNode = (() => {
         page.title || page.name,
       ),
     );
-  const ofAgent = (agent) =>
+  const ofAgents = (agents) =>
     h(
       "span",
       {},
-      t(
-        "Its agent stays installed, and can still connect. Revoke it on a manager with this command, and then run futago agent uninstall on the host:",
-      ),
+      agents.length === 1
+        ? t(
+            "Its agent stays installed, and can still connect. Revoke it on a manager with this command, and then run futago agent uninstall on the host:",
+          )
+        : t(
+            "Their agents stay installed, and can still connect. Revoke each on a manager with futago agents remove, and then run futago agent uninstall on its host:",
+          ),
       " ",
-      h("code", {}, `futago agents remove ${agent.name}`),
+      agents.length === 1 ? h("code", {}, `futago agents remove ${agents[0]}`) : listed(agents),
     );
 
-  // isOnlyFor reports whether an agent has no other node to serve.
-  const isOnlyFor = (agent, node) => agent.may_serve?.join() === node.id;
+  // isSetting reports whether a change goes beyond the nodes, their scopes, their own values and status pages.
+  function isSetting({ kind, effect, fields = [] }) {
+    const ofOwnValues = kind === "monitors" && effect === "changed" && fields.every((f) => /^uses\b/.test(f.path));
+    return !ofOwnValues && !["nodes", "scopes", "displays"].includes(kind);
+  }
 
-  // describe resolves to the sentences of the question. links are the references to the node, if they are known.
-  async function describe(node, links, pages, { warning, reply }) {
-    const [agents, applied] = await Promise.all([
-      read("/api/v1/agents"),
-      read(`/api/v1/template-uses?${new URLSearchParams({ node: node.id })}`),
-    ]);
-    const others = new Set(
-      links?.filter((l) => l.kind !== "display" && !(l.kind === "monitor" && l.field === "uses")).map((l) => l.object),
-    );
-    const inOwnScope = node.scopes?.some((scope) => !applied?.some((use) => use.on === scope));
-    // The sentences below cover the history.
-    const endsMore = reply?.losses?.some((loss) => loss.kind !== "history");
-    const needsDetails = warning && (endsMore || !links || others.size > 0 || inOwnScope);
+  // describe resolves to the sentences of the question, from the report of a dry run.
+  async function describe(ids, { changes, warnings = [], losses = [] }) {
+    const [agents, displays] = await Promise.all([read("agents"), read("displays")]);
+    const removed = new Set(ids),
+      one = ids.length === 1;
+    const idle = agents.filter((a) => a.may_serve?.length && a.may_serve.every((id) => removed.has(id)));
+    const pages = displays.filter((page) => changes.some((c) => c.kind === "displays" && c.name === page.name));
+    const settings = [...new Set(changes.filter(isSetting).map((c) => c.name))];
+    const endsMore = losses.some((loss) => loss.kind !== "history"); // the sentences below cover the history
+    const general = one
+      ? [
+          t("Its checks stop, and their alerts close."),
+          t(
+            "Its history stays. A new site or host with the ID {} continues it, with its outages and availability.",
+            ids[0],
+          ),
+        ]
+      : [
+          listed(ids),
+          t("Their checks stop, and their alerts close."),
+          t("Their history stays. A new site or host with one of these IDs continues it."),
+        ];
     return [
-      t("Its checks stop, and their alerts close."),
-      t(
-        "Its history stays. A new site or host with the ID {} continues it, with its outages and availability.",
-        node.id,
+      ...general,
+      ...pages.map((page) =>
+        withLink(one ? t("It is taken off this status page:") : t("They are taken off this status page:"), page),
       ),
-      ...pages.map((page) => withLink(t("It is taken off this status page:"), page)),
-      ...(agents ?? []).filter((agent) => isOnlyFor(agent, node)).map(ofAgent),
-      others.size > 0 &&
-        t("Settings that name it are changed, or removed if they serve nothing else: {}", [...others].join(", ")),
-      needsDetails &&
+      idle.length > 0 && ofAgents(idle.map((agent) => agent.name)),
+      settings.length > 0 &&
+        (one
+          ? t("Settings that name it are changed, or removed if they serve nothing else: {}", listed(settings))
+          : t("Settings that name them are changed, or removed if they serve nothing else: {}", listed(settings))),
+      warnings.length > 0 &&
         h(
           "details",
-          { open: endsMore || !links },
+          { open: endsMore },
           h("summary", {}, t("Each change")),
-          ...(await Promise.all(ui.warnings(warning).map(async (w) => h("p", {}, await errorText(w))))),
+          ...(await Promise.all(warnings.map(async (w) => h("p", {}, await errorText(w))))),
         ),
     ].filter(Boolean);
   }
 
-  return async (id) => {
-    const path = pathOf("nodes", id),
-      { reply: node } = await ui.api("GET", path),
-      name = node.name || id;
-    const links = await read(`/api/v1/references?${new URLSearchParams({ to: `nodes/${id}` })}`);
-    const names = new Set(links?.filter((l) => l.kind === "display").map((l) => l.object));
-    const pages = (await Promise.all([...names].map((page) => read(pathOf("displays", page))))).filter(Boolean);
-    const dry = await ui
-      .api("DELETE", `${path}?dry_run=true`, undefined, { Accept: "application/vnd.futago.report+json" })
-      .catch((e) => {
-        if (e.status === 409) return { refusal: e };
-        throw e;
-      });
-    if (dry.refusal) {
-      const emptied = pages.filter((page) => (page.services ?? []).every((service) => service.on === id));
-      const reasons = emptied.map((page) =>
+  // obstacles resolves to the reasons of a refusal. The API's own advice is for the command line.
+  async function obstacles(ids, refusal) {
+    const showsOnlyThem = (page) => (page.services ?? [page]).every(({ on }) => ids.includes(on));
+    const reasons = (await read("displays"))
+      .filter(showsOnlyThem)
+      .map((page) =>
         withLink(t("This page shows nothing else. Remove the page first, or have it show something else:"), page),
       );
-      return ui.inform(
-        t("{} cannot be removed yet", name),
-        reasons.length ? reasons : [await errorText(dry.refusal.detail), t("Change or remove those settings first.")],
-      );
+    return reasons.length ? reasons : [await errorText(refusal.detail), t("Change or remove those settings first.")];
+  }
+
+  // It resolves to whether they were removed.
+  return async (ids) => {
+    const path = `/api/v1/nodes/${encodeURIComponent(ids[0])}`,
+      name = ids.length === 1 && ((await ui.api("GET", path)).reply.name || ids[0]);
+    const send = (query, headers) =>
+      name
+        ? ui.api("DELETE", path + query, undefined, headers)
+        : ui.api("POST", `/api/v1/repository/removals${query}`, ids, headers);
+    try {
+      const { reply } = await send("?dry_run=true", { Accept: "application/vnd.futago.report+json" });
+      const question = name ? t("Remove {}?", name) : t("Remove the selected nodes ({})?", ids.length);
+      if (!(await ui.confirm(question, await describe(ids, reply)))) return false;
+      await send("");
+    } catch (e) {
+      if (e.status !== 409) throw e;
+      const heading = name ? t("{} cannot be removed yet", name) : t("The selected nodes cannot be removed yet");
+      return ui.inform(heading, await obstacles(ids, e));
     }
-    if (!(await ui.confirm(t("Remove {}?", name), await describe(node, links, pages, dry)))) return;
-    await ui.api("DELETE", path);
-    ui.flash(t("Removed {}.", name));
-    location.assign("/nodes");
+    ui.flash(name ? t("Removed {}.", name) : t("Nodes removed: {}", ids.length));
+    return true;
   };
 })();
 
 // The heading of a node's page is renewed, so its button has no listener of its own.
 document.addEventListener("click", async ({ target }) => {
   const button = target.closest("#remove-node");
-  if (!button || removeNode.busy) return;
-  removeNode.busy = true;
-  await removeNode(button.dataset.node).catch(async (e) => ui.toast(await errorText(e.message), "bad"));
-  removeNode.busy = false;
+  if (!button || removeNodes.busy) return;
+  removeNodes.busy = true;
+  try {
+    if (await removeNodes([button.dataset.node])) location.assign("/nodes");
+  } catch (e) {
+    ui.toast(await errorText(e.message), "bad");
+  }
+  removeNodes.busy = false;
 });

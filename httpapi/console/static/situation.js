@@ -1,10 +1,15 @@
-// Ends a silence, a pause or a maintenance, wherever a situation shows it.
+// Pauses a monitor, and ends a silence, a pause or a maintenance wherever a situation shows it.
 (() => {
+  const maxListed = 20;
+  // listed joins the first names of a list, for a question.
+  ui.listed = (names) =>
+    names.slice(0, maxListed).join(", ") + (names.length > maxListed ? `, … (${names.length})` : "");
+
   const pathOf = (plural, name) => `/api/v1/${plural}/${encodeURIComponent(name)}`;
 
   async function endSilence(name, { also, recurs }) {
     const others = [
-      also && t("It also ends for: {}", also),
+      also && t("It also ends for: {}", ui.listed(also.split(", "))),
       recurs !== undefined && t("Its later periods are removed too."),
     ].filter(Boolean);
     if (others.length && !(await ui.confirm(t("End the silence {}?", name), others))) return;
@@ -32,11 +37,21 @@
     return t("Resumed {}.", name);
   }
 
+  // pause asks first if that closes alerts.
+  async function pause(name) {
+    const path = pathOf("monitors", name),
+      { warning } = await ui.api("PATCH", `${path}?dry_run=true`, { disabled: true });
+    const ends = warning ? await Promise.all(ui.warnings(warning).map((w) => errorText(w))) : [];
+    if (ends.length && !(await ui.confirm(t("Pause {}?", name), ends))) return;
+    await ui.api("PATCH", path, { disabled: true });
+    return t("Paused {}.", name);
+  }
+
   document.addEventListener("click", async ({ target }) => {
-    const button = target.closest("[data-end]");
+    const button = target.closest("[data-end], [data-pause]");
     if (!button) return;
     try {
-      const done = await end({ ...button.dataset });
+      const done = await (button.dataset.pause ? pause(button.dataset.pause) : end({ ...button.dataset }));
       if (!done) return;
       ui.flash(done);
       location.reload(); // other parts of the page, and its forms, follow from it too
