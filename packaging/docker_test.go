@@ -127,6 +127,7 @@ func (s *site) startDocker(host string) {
 // TestDocker gives twenty containers their planned work and their faults. Each fault
 // is one message and one recovery, and planned work is none. Swarm's tasks are imitated.
 func TestDocker(t *testing.T) {
+	t.Parallel()
 	needContainers(t)
 	s := newSite(t, "srv")
 	l, err := s.Lab.Host("w").Listen(t.Context(), "tcp", ":8080")

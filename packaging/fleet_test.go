@@ -130,6 +130,7 @@ const fleetRepeat = `
 // TestFleet installs the second release's agent on 20 Linux systems and under Wine with the served
 // commands, and upgrades them while jobs run.
 func TestFleet(t *testing.T) {
+	t.Parallel()
 	needContainers(t)
 	if os.Getenv("FUTAGO_TEST_PWSH") == "" {
 		t.Skip("set FUTAGO_TEST_PWSH to the path of pwsh")

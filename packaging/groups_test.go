@@ -2,6 +2,7 @@ package packaging
 
 import (
 	"context"
+	"crypto/rand"
 	"flag"
 	"fmt"
 	"os"
@@ -116,7 +117,7 @@ func newBootedPair(t testing.TB) *bootedPair {
 		t.Skip("integration/deps.sh installs PostgreSQL and its resource agent")
 	}
 	p := &bootedPair{
-		t: t, net: fmt.Sprint("futago", os.Getpid()), shared: t.TempDir(), postgres: programs[0],
+		t: t, net: "futago" + rand.Text()[:8], shared: t.TempDir(), postgres: programs[0],
 		systems: map[string]*container{}, running: map[string]*exec.Cmd{},
 	}
 	p.addNamespace("w")

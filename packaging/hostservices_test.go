@@ -171,6 +171,7 @@ func acceptOffers(s *site, b *browsertest.Browser, console string) {
 // TestHostServices accepts the offers of a server with Debian's default settings. Its ordinary day must
 // send no message, and each fault one. It takes over ten minutes, for which a container must run.
 func TestHostServices(t *testing.T) {
+	t.Parallel()
 	const password = "the operator's password"
 	needContainers(t)
 	b, s := browsertest.Start(t), newSite(t, "srv")

@@ -173,6 +173,7 @@ const ordinaryDay = `
 func TestLinuxHost(t *testing.T) { testLinuxHost(t, (*site).bootDebian) }
 
 func testLinuxHost(t *testing.T, boot func(s *site, host string) *lab.Process) {
+	t.Parallel()
 	needContainers(t)
 	s := newSite(t, "sick", "calm")
 	l, err := s.Lab.Host("w").Listen(t.Context(), "tcp", ":8080")

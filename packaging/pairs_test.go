@@ -105,6 +105,7 @@ func (p *bootedPair) keepServing(what string, change func()) {
 }
 
 func TestGroups_Pairs(t *testing.T) {
+	t.Parallel()
 	p := newBootedPair(t)
 	for name, text := range shareFiles {
 		write(t, filepath.Join(p.shared, name), text)

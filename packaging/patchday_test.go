@@ -35,6 +35,7 @@ patch-and-reboot() { touch /srv/patch-$1; while [ -e /srv/patch-$1 ]; do sleep 0
 
 // TestGroups_PatchDay runs the script of docs/groups.md while the managers are restarted.
 func TestGroups_PatchDay(t *testing.T) {
+	t.Parallel()
 	p := newBootedPair(t)
 	pages, seen := filepath.Join(p.shared, "pages"), filepath.Join(p.shared, "seen")
 	write(t, pages, "")

@@ -72,6 +72,7 @@ const removeServer = `
 
 // TestSecondServices monitors two servers of each kind on one host by their offers, and then removes all of it.
 func TestSecondServices(t *testing.T) {
+	t.Parallel()
 	const password = "the operator's password"
 	needContainers(t)
 	b, s := browsertest.Start(t), newSite(t, "srv")
