@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/internal/run/runlog"
+	"github.com/futago/futago/manager/internal/runsecrets"
 )
 
 // peerOutput is where the leader has the standby follow a run.
@@ -44,11 +45,7 @@ func (s service) FollowRun(ctx context.Context, name string, from futago.OutputP
 			"run": {name}, "stdout": {strconv.FormatUint(from.Stdout, 10)}, "stderr": {strconv.FormatUint(from.Stderr, 10)},
 		}.Encode(), take)
 	}
-	stored, err := ses.store.Run(ctx, name)
-	if err != nil && futago.CodeOf(err) != futago.CodeNotFound { // the follower reports that
-		return err
-	}
-	f := runFollower{service: s, name: name, place: from, take: take, unsealed: runlog.UnsealedOf(&stored.Batch.Order)}
+	f := runFollower{service: s, name: name, place: from, take: take, finder: runsecrets.Finder{Replica: ses.replica}}
 	return s.ofLeader(f.run(ctx))
 }
 
@@ -60,7 +57,10 @@ type runFollower struct {
 	told  futago.RunState
 	take  func(futago.RunNews) error
 
-	unsealed runlog.Unsealed
+	finder    runsecrets.Finder
+	secrets   runlog.Secrets
+	secretsAt time.Time // when they were read
+	filter    runlog.Filter
 }
 
 func (f *runFollower) run(ctx context.Context) error {
@@ -107,7 +107,13 @@ func (f *runFollower) live(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	parts, done := make(chan futago.OutputPart), make(chan error, 1)
+	if err := f.readSecrets(ctx); err != nil {
+		return err
+	}
 	from := f.place
+	if !f.secrets.None() { // the place may be inside one
+		from = futago.OutputPlace{}
+	}
 	_, node := futago.CutRunName(f.name)
 	go func() {
 		done <- f.m.liveOutput(ctx, node, f.name, from, func(p futago.OutputPart) error {
@@ -126,7 +132,7 @@ func (f *runFollower) live(ctx context.Context) error {
 		select {
 		case p := <-parts:
 			last, rest = time.Now(), followRest
-			if err := f.pass(p); err != nil {
+			if err := f.passMasked(ctx, p); err != nil {
 				return err
 			}
 		case err := <-done:
@@ -146,11 +152,32 @@ func (f *runFollower) live(ctx context.Context) error {
 	}
 }
 
+// readSecrets keeps up with the secrets that other jobs of the run's session find.
+func (f *runFollower) readSecrets(ctx context.Context) (err error) {
+	if time.Since(f.secretsAt) > followLook {
+		f.secretsAt = time.Now()
+		f.secrets, err = f.finder.Named(ctx, f.name)
+	}
+	return err
+}
+
+// passMasked passes a part from the agent, except an end that may be the start of a secret.
+func (f *runFollower) passMasked(ctx context.Context, p futago.OutputPart) error {
+	if err := f.readSecrets(ctx); err != nil {
+		return err
+	}
+	for _, safe := range f.filter.Pass(f.secrets, p) {
+		if err := f.pass(safe); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (f *runFollower) pass(p futago.OutputPart) error {
 	if f.place.Pass(&p); len(p.Data) == 0 {
 		return nil
 	}
-	p.Data = f.unsealed.Mask(p.Data)
 	return f.take(futago.RunNews{Part: &p})
 }
 

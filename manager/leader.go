@@ -93,7 +93,6 @@ func (m *Manager) taskHost(term raftfsm.Reign) leader.Host {
 		AgentClocks: func() map[string]time.Duration { return m.agents.Skews(private.Key{}) },
 	}
 	h.JobAlerts = jobalerts.Runner{
-		OpenOrder: m.openOrder,
 		Connected: func(node futago.FacilityID) bool {
 			p := agents.Presence(node)
 			return p.Connected && p.Doubt == ""

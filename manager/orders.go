@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/manager/internal/runsecrets"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/runs"
@@ -159,6 +160,14 @@ func (o orders) EndRun(ctx context.Context, a futago.Agent, r futago.RunResult) 
 	}
 	correctResult(ctx, o.m, a, &r)
 	if err := o.sealFound(ctx, &r); err != nil {
+		return err
+	}
+	ses, err := o.m.session()
+	if err != nil {
+		return err
+	}
+	r, err = runsecrets.Finder{Replica: ses.replica}.ToStore(ctx, r)
+	if err != nil {
 		return err
 	}
 	return o.decide(ctx, a, r.Run, &command.EndRun{Result: r}, func(x *futago.Run) (bool, *futago.Error) { return runs.End(x, &r, o.m.now()) })

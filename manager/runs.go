@@ -10,7 +10,7 @@ import (
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/internal/run/runlog"
+	"github.com/futago/futago/manager/internal/runsecrets"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
 )
@@ -112,7 +112,14 @@ func (s service) Run(ctx context.Context, name string) (futago.Run, error) {
 		return futago.Run{}, err
 	}
 	run, err := ses.store.Run(ctx, name)
-	runlog.UnsealedOf(&run.Batch.Order).MaskRun(&run)
+	if err != nil {
+		return run, err
+	}
+	secrets, err := runsecrets.Finder{Replica: ses.replica}.Of(ctx, &run)
+	if err != nil {
+		return futago.Run{}, err
+	}
+	run.Result, run.Evidence = secrets.Result(run.Result), secrets.Result(run.Evidence)
 	maskRun(&run)
-	return run, err
+	return run, nil
 }

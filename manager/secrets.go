@@ -92,7 +92,10 @@ func (m *Manager) openForJobs(text string, inJSON bool) string {
 // openOrder puts secrets into an order that is on its way to an agent. A script has none.
 // The agent is told to mask them in the output.
 func (m *Manager) openOrder(o *futago.RunOrder) {
-	secrets := []string(runlog.UnsealedOf(o))
+	var secrets []string
+	if !runoutput.HasPatterns(o) { // they must see a value that only has a credential's name; the manager masks it afterwards
+		secrets = runlog.UnsealedOf(o)
+	}
 	open := func(text string, inJSON bool) string {
 		for _, sealed := range sealedText.FindAllString(text, -1) {
 			secrets = append(secrets, m.openForJobs(sealed, false))

@@ -90,7 +90,7 @@ func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
 		s.release, cfg.Vote = reg.Close, vote
 	}
 	s.raft, err = raftfsm.Open(ctx, cfg)
-	s.replica = &task.Replica{Store: s.store, Machine: s.machine, Raft: s.raft, Closed: s.over, Guard: m.guard, Repository: s.repository}
+	s.replica = &task.Replica{Store: s.store, Machine: s.machine, Keys: m.dir.Keys(), Raft: s.raft, Closed: s.over, Guard: m.guard, Repository: s.repository}
 	s.replica.Search = s.search
 	s.replica.Metrics = m.openMetrics(s.replica)
 	s.replica.Archive = s.replica.NewAlertIndex()

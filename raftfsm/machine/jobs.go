@@ -70,7 +70,7 @@ var _ batch.Archive = (*world)(nil)
 func (w *world) Session(id string) (batch.Session, bool) {
 	s, found, err := w.tx.Session(id)
 	w.keep(err)
-	return batch.Session(s), found && err == nil
+	return batch.Session{Number: s.Number, Start: s.Start, Jobs: s.Jobs, Runs: s.Runs}, found && err == nil
 }
 
 // Owes implements [batch.Debts].

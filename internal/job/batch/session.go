@@ -22,6 +22,8 @@ type Session struct {
 	Start  futago.JobSession
 	Jobs   []futago.SessionJob
 	Runs   []futago.SessionRun
+	// Mask hides the session's secrets in a value that is to be shown. It is nil if the reader cannot open them.
+	Mask func(string) string `json:"-"`
 }
 
 // Job returns the state of a job, or zero.

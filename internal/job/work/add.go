@@ -65,7 +65,7 @@ func (r *Record) addOwn(a *attempt) {
 	}
 	r.Jobs = append(r.Jobs, added...)
 	if a.Number == r.LatestNumber {
-		r.noteFound(&a.Start.Unit, a.byID)
+		r.noteFound(a)
 		r.noteRanAfter(a)
 	}
 }

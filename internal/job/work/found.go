@@ -58,22 +58,27 @@ func (c *credit) foundOtherwise(def *futago.Job) bool {
 }
 
 // noteFound lists the found values that the jobs which are left depend on.
-func (r *Record) noteFound(u *futago.JobUnit, defs map[futago.JobID]*job) {
+func (r *Record) noteFound(a *attempt) {
 	r.Found = nil
 	for _, left := range r.Left() {
-		j := defs[left.Job]
+		j := a.byID[left.Job]
 		if j == nil {
 			continue
 		}
-		for _, v := range foundFor(u, j.def) {
+		for _, v := range foundFor(&a.Start.Unit, j.def) {
 			source := r.Job(v.Job)
-			if source == nil || source.State != Done || source.Output[v.Name] == "" {
+			_, noted := r.Found[v.Name]
+			if noted || source == nil || source.State != Done || source.Output[v.Name] == "" {
 				continue
 			}
 			if r.Found == nil {
 				r.Found = map[string]string{}
 			}
-			r.Found[v.Name] = shownValue(v.Name, source.Output[v.Name])
+			value := source.Output[v.Name]
+			if a.Mask != nil {
+				value = a.Mask(value)
+			}
+			r.Found[v.Name] = shownValue(v.Name, value)
 		}
 	}
 }

@@ -24,6 +24,8 @@ type Masker struct {
 	forms   map[byte][][]byte // by first byte
 	pending []byte            // may be the start of a secret
 	covered int               // bytes of pending that the last mask already stands for
+
+	keepsLength bool // see [Masker.Overwriting]
 }
 
 // NewMasker masks secrets as they are, and as shells, JSON, XML, URLs and base64 spell them. It also
@@ -82,6 +84,8 @@ func (m *Masker) Next(p []byte, last bool) []byte {
 			break
 		}
 		switch {
+		case m.keepsLength && max(m.covered, length) > 0:
+			out = append(out, '*')
 		case m.covered > 0:
 		case length > 0:
 			out = append(out, futago.Masked...)

@@ -27,6 +27,9 @@ func SetSecrets(o *futago.RunOrder, secrets []string) { set(o, secretsVariable, 
 // SetPatterns asks the agent to search standard output. The keys are variable names.
 func SetPatterns(o *futago.RunOrder, patterns map[string]string) { set(o, patternsVariable, patterns) }
 
+// HasPatterns reports whether an order asks for a search.
+func HasPatterns(o *futago.RunOrder) bool { return o.Env[patternsVariable] != "" }
+
 // AskWhole asks the agent to cut no value, after [SetPatterns]. It also says that the managers know the fields of the answer.
 func AskWhole(o *futago.RunOrder) { o.Env[wholeVariable] = "1" }
 

@@ -77,7 +77,7 @@ func (r *round) storedSession(ctx context.Context, id string) (batch.Session, er
 	if futago.CodeOf(err) == futago.CodeNotFound {
 		err = nil
 	}
-	return batch.Session(s), err
+	return batch.Session{Number: s.Number, Start: s.Start, Jobs: s.Jobs, Runs: s.Runs}, err
 }
 
 func (r *round) usualDurations(ctx context.Context, h *futago.SessionHead) (batch.Durations, error) {

@@ -29,8 +29,6 @@ const (
 type Runner struct {
 	Env  task.Env
 	Sink alert.Sink
-	// OpenOrder decrypts an order and lists its secrets in it. It is optional.
-	OpenOrder func(*futago.RunOrder)
 	// Connected reports whether an agent serves a node. It is optional.
 	Connected func(futago.FacilityID) bool
 	// Agents is asked to check the quiet agents of running jobs.

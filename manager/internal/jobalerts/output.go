@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"unicode"
@@ -18,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/text/bytetext"
 	"github.com/futago/futago/internal/text/charset"
 	"github.com/futago/futago/internal/text/credential"
+	"github.com/futago/futago/manager/internal/runsecrets"
 )
 
 const (
@@ -29,7 +29,7 @@ const (
 // evidence returns the last lines of a failed job. If that started another session, they are
 // those of the first job that failed there, which cause describes.
 func (r *round) evidence(ctx context.Context, s *session, j *job) (cause *futago.Fact, output string, err error) {
-	secrets := r.secretsOf(s)
+	secrets := s.credentials()
 	for runs := j.failedRuns(); len(runs) > 0 && runs[0].Child != ""; runs = j.failedRuns() {
 		child, err := r.session(ctx, runs[0].Child)
 		if err != nil || child == nil || child.whole == nil || len(child.causes(child.whole)) == 0 {
@@ -37,7 +37,7 @@ func (r *round) evidence(ctx context.Context, s *session, j *job) (cause *futago
 		}
 		j = child.causes(child.whole)[0]
 		cause = child.describe(j)
-		secrets = append(secrets, r.secretsOf(child)...)
+		secrets = append(secrets, child.credentials()...)
 	}
 	if runs := append(j.stoppedRuns(), j.failedRuns()...); len(runs) > 0 {
 		output, err = r.output(ctx, &runs[0], secrets)
@@ -50,7 +50,7 @@ func (r *round) endOutput(ctx context.Context, s *session, j *job) (text string,
 	runs := j.ownRuns()
 	slices.SortStableFunc(runs, func(a, b futago.SessionRun) int { return a.EndedAt.Compare(b.EndedAt) })
 	for i := max(0, len(runs)-maxNamed); i < len(runs); i++ {
-		lines, err := r.output(ctx, &runs[i], r.secretsOf(s))
+		lines, err := r.output(ctx, &runs[i], s.credentials())
 		if err != nil {
 			return "", err
 		}
@@ -68,33 +68,16 @@ func (j *job) ownRuns() []futago.SessionRun {
 	return runs
 }
 
-// secretsOf returns a session's secrets, and the found values whose variables have the names of credentials.
-// Any of its jobs may print them, as from a file that an earlier one has written.
-func (r *round) secretsOf(s *session) (values []string) {
+// credentials returns the found values whose variables have the names of credentials. Any job of
+// the session may print them, as from a file that an earlier one has written.
+func (s *session) credentials() (values []string) {
 	if s.stored == nil {
 		return nil
 	}
-	all := slices.Collect(maps.Values(s.stored.Start.Given))
-	for _, v := range s.stored.Start.Unit.Variables {
-		if v.Value != nil {
-			all = append(all, *v.Value)
-		}
-	}
 	for _, run := range s.stored.Runs {
 		values = append(values, credentialsIn(run.Output)...)
-		all = slices.AppendSeq(all, maps.Values(run.Output))
 	}
-	var order futago.RunOrder
-	for _, value := range all {
-		if secret := futago.Secret(value); secret.Sealed() {
-			order.Command += credential.Embed(secret)
-		}
-	}
-	if r.OpenOrder != nil {
-		r.OpenOrder(&order)
-	}
-	secrets, _ := runoutput.Take(&order)
-	return append(values, secrets...)
+	return values
 }
 
 func credentialsIn(output map[string]string) (values []string) {
@@ -106,7 +89,7 @@ func credentialsIn(output map[string]string) (values []string) {
 	return values
 }
 
-// output returns the last lines of a run, with its own secrets and some more masked.
+// output returns the last lines of a run, with the secrets of its session and some more masked.
 func (r *round) output(ctx context.Context, of *futago.SessionRun, more []string) (text string, _ error) {
 	if of.Node == "" || of.Run == "" {
 		return "", nil
@@ -118,13 +101,10 @@ func (r *round) output(ctx context.Context, of *futago.SessionRun, more []string
 		}
 		return "", err
 	}
-	// Agents mask secrets, except those of the first release.
-	order := run.Batch.Order
-	order.Env = maps.Clone(order.Env)
-	if r.OpenOrder != nil {
-		r.OpenOrder(&order)
+	secrets, err := runsecrets.Finder{Replica: r.replica}.Values(ctx, &run)
+	if err != nil {
+		return "", err
 	}
-	secrets, _ := runoutput.Take(&order)
 	secrets = slices.Concat(secrets, more, credentialsIn(run.Result.Captured))
 	node, _ := r.replica.Machine.Index(private.Key{}).Node(run.Facility)
 	for i, stream := range []futago.Output{run.Result.Stdout, run.Result.Stderr} {

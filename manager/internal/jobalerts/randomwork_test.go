@@ -207,7 +207,7 @@ func (p *piece) failedSession(s *tasktest.Sim) string {
 	for _, i := range s.Rand.Perm(len(p.sessions)) {
 		stored, err := s.Replica().Store.Session(s.Context(), p.sessions[i])
 		s.Must(err)
-		if new(batch.Session(stored)).Job("u").Status == futago.JobAbnormal {
+		if (&batch.Session{Jobs: stored.Jobs}).Job("u").Status == futago.JobAbnormal {
 			return p.sessions[i]
 		}
 	}

@@ -3,12 +3,15 @@ package jobalerts_test
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
 )
@@ -177,5 +180,40 @@ func TestSimMessagesHaveOutputWithoutCredentials(t *testing.T) {
 			s.Errorf("got %q and %q", ended.Detail, failed.Detail)
 		}
 		wantText(s, failed.Message, "TOKEN=********")
+	})
+}
+
+// A job prints what another has found, in any attempt and under any leader.
+func TestSimMessageMasksSecretsOfOtherJobs(t *testing.T) {
+	tasktest.Seeds(t, 3, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		s.AddNodes("n1", "n2")
+		setUnit(s, `{id: u, variables: [{name: V, type: secret, job: login, pattern: '.+'}], jobs: [
+			{id: login, on: n1, repeat: {times: 3, until: [normal], interval: 1s}, run: {command: x}},
+			{id: leak, on: n2, when: {job: login}, run: {command: y}}]}`)
+		time.Sleep(time.Second)
+		id := startSession(s, "u")
+		var printed, want string
+		for failures := s.Rand.IntN(3); failures >= 0; failures-- {
+			r := runningIn(s, id)[0]
+			value := "value-" + strconv.Itoa(failures)
+			sealed, err := replicatest.Keys{}.Seal(kinds.JobSecretPrefix + value)
+			s.Must(err)
+			beginRun(s, r)
+			s.Must(s.Propose(&command.EndRun{Result: futago.RunResult{
+				Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunExited, ExitCode: failures,
+				Captured: map[string]string{"V": sealed.Reveal()}, WholeValues: true,
+			}}))
+			printed, want = printed+value+",", want+futago.Masked+","
+			s.Disturb()
+			s.Heal()
+			time.Sleep(5 * time.Second)
+		}
+		r := runningIn(s, id)[0]
+		beginRun(s, r)
+		exit(s, r, 1, printed)
+		if got := ops.Await("job-failed", alert.Critical).Detail; got != "leak (n2), stdout:\n"+want {
+			s.Errorf("got %q", got)
+		}
 	})
 }

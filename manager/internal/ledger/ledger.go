@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/runsecrets"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -28,7 +29,8 @@ func (l Ledger) Session(ctx context.Context, id string) (*batch.Session, error) 
 	if err != nil {
 		return nil, ignoreNotFound(err)
 	}
-	s := batch.Session(stored)
+	s := batch.Session{Number: stored.Number, Start: stored.Start, Jobs: stored.Jobs, Runs: stored.Runs}
+	s.Mask = func(value string) string { return runsecrets.Finder{Replica: l.Replica}.Text(ctx, id, value) }
 	if s.Start.Work == nil {
 		s.Start.Work, err = l.Identify(ctx, &s.Start)
 	}

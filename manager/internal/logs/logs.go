@@ -61,7 +61,7 @@ func Open(o Options) (*Store, error) {
 // Receive stores the packed log of a run from its agent.
 func (s *Store) Receive(ctx context.Context, run *futago.Run, size int64, packed io.Reader) error {
 	k := keyOf(run)
-	if err := s.store(ctx, k, size, copyOf(packed, size)); err != nil {
+	if err := s.store(ctx, k, size, s.masking(ctx, run, copyOf(packed, size))); err != nil {
 		return err
 	}
 	s.share(ctx, k)
@@ -87,7 +87,8 @@ type Recording struct {
 func (r *Recording) Keep(ctx context.Context, run *futago.Run) error {
 	r.Close()
 	k := keyOf(run)
-	if err := r.store.store(ctx, k, 0, func(w io.Writer) error { return runlog.Pack(r.dir, w) }); err != nil {
+	pack := func(w io.Writer) error { return runlog.Pack(r.dir, w) }
+	if err := r.store.store(ctx, k, 0, r.store.masking(ctx, run, pack)); err != nil {
 		return err
 	}
 	r.store.share(ctx, k)
@@ -138,8 +139,8 @@ func (s *Store) fit(ctx context.Context) error {
 	return s.disk.fit(policy.Runs.LogBytes())
 }
 
-// Open returns the packed log of a run that has ended, or why there is none.
-func (s *Store) Open(ctx context.Context, run *futago.Run) (io.ReadCloser, *futago.Fact) {
+// openStored returns the packed log of a run as it is stored, or why there is none.
+func (s *Store) openStored(ctx context.Context, run *futago.Run) (io.ReadCloser, *futago.Fact) {
 	k := keyOf(run)
 	for began := time.Now(); !s.disk.has(k) && ctx.Err() == nil; task.Sleep(ctx, arrivalPoll) {
 		justEnded := s.o.Env.Now().Sub(run.EndedAt) < arrivalTime

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/run/winrm"
 	"github.com/futago/futago/manager/internal/logs"
+	"github.com/futago/futago/manager/internal/runsecrets"
 	"github.com/futago/futago/manager/internal/takeover"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -200,6 +201,10 @@ func (w *worker) end(ctx context.Context, r futago.RunResult) error {
 	w.out.flush(&r)
 	kept := w.out.tails(min(w.order.KeepOutput, futago.MaxKeptOutput))
 	r.Stdout, r.Stderr = kept[0], kept[1]
+	r, err := runsecrets.Finder{Replica: w.replica}.ToStore(ctx, r)
+	if err != nil {
+		return err
+	}
 	if _, err := w.commit(ctx, &command.EndRun{Result: r}); err != nil {
 		return err
 	}

@@ -148,7 +148,7 @@ func stoppedRuns(ctx context.Context, r *task.Replica, runs []string) (map[futag
 			if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
 				return nil, err
 			}
-			sessions[id] = new(batch.Session(stored))
+			sessions[id] = &batch.Session{Number: stored.Number, Start: stored.Start, Jobs: stored.Jobs, Runs: stored.Runs}
 		}
 		job := sessions[id].Job(name)
 		if job.Stopping || job.Reason == futago.JobStopped {

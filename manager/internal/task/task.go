@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/clock"
 	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/raftfsm/command"
@@ -48,6 +49,8 @@ type Replica struct {
 	Raft    Raft
 	Metrics *timeseries.DB
 	Archive *alert.ArchiveIndex
+	// Keys open the secrets in it.
+	Keys resource.Keys
 	// Search is nil in tests.
 	Search *search.Index
 	// Closed is closed when the manager stops using the replica.

@@ -1,0 +1,47 @@
+package store
+
+import (
+	"context"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/store/internal/litedb"
+)
+
+// SessionStart returns how a session began, without reading its jobs and runs.
+func (s *Store) SessionStart(ctx context.Context, _ private.Key, id string) (start futago.JobSession, found bool, err error) {
+	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) (err error) {
+		found, err = c.One(ctx, func(row litedb.Row) error {
+			r, err := readSession(c.Path(), row, true)
+			if err == nil {
+				start, err = r.start(c.Path())
+			}
+			return err
+		}, "SELECT "+wholeSession+" FROM sessions s WHERE s.id = ?", id)
+		return err
+	})
+	return start, found, err
+}
+
+// FoundValues returns the values in the results of a job's newest runs, including those that a later
+// attempt has replaced in the session. It reads up to limit runs on a node, and as many on any node.
+func (s *Store) FoundValues(ctx context.Context, _ private.Key, session string, job futago.JobID, node futago.FacilityID, limit int) (values []map[string]string, err error) {
+	// The batches of a job are named SESSION~JOB~N, and a colon follows the digits.
+	first := session + "~" + string(job) + "~"
+	const ofJob = `SELECT r.number FROM run_batches b CROSS JOIN runs r ON r.number >= b.number AND r.number < b.number + b.runs
+		WHERE b.name > ?1 AND b.name < ?2 AND ` + overRun
+	const newest = " ORDER BY r.number DESC LIMIT +?4"
+	const query = "SELECT " + runColumns + runsBatched + "WHERE r.number IN (" +
+		"SELECT * FROM (" + ofJob + newest + ") UNION SELECT * FROM (" + ofJob + " AND r.facility = ?3" + newest + "))"
+	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		values = nil
+		return c.Query(ctx, func(row litedb.Row) error {
+			r, err := parseRun(c.Path(), row)
+			if err == nil && r.Result != nil {
+				values = append(values, r.Result.Captured)
+			}
+			return err
+		}, query, first, first+":", string(node), limit)
+	})
+	return values, err
+}
