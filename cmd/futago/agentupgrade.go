@@ -28,7 +28,7 @@ type agentUpgradeCmd struct {
 
 // Help shows examples.
 func (*agentUpgradeCmd) Help() string {
-	return "Running jobs continue. The upgrade stops at the first failure; repeat it to continue.\n\n" + examples("futago agent upgrade ALL --dry-run", "futago agent upgrade WEB --wave 50")
+	return "Running jobs continue. The upgrade stops at the first failure; repeat it to continue.\n\n" + examples("futago agent upgrade ALL --dry-run", "futago agent upgrade SHOP --wave 50")
 }
 
 // Run upgrades the agents, and prints each outcome as it comes.

@@ -61,7 +61,7 @@ func (f removeFlags) removeWith(e *env, path string, q url.Values, title, done s
 }
 
 type referencesCmd struct {
-	Object string `arg:"" optional:"" help:"List the users of this object instead, such as scopes/WEB or monitors/ping."`
+	Object string `arg:"" optional:"" help:"List the users of this object instead, such as scopes/SHOP or monitors/ping."`
 }
 
 // Run lists references.

@@ -27,7 +27,7 @@ type displayCreateCmd struct {
 
 // Help shows examples.
 func (*displayCreateCmd) Help() string {
-	return examples("futago display create noc --on SHOP", `futago display create shop --title "Example Shop" --service "Web shop=WEB/storefront"`)
+	return examples("futago display create noc --on SHOP", `futago display create shop --title "Example Shop" --service "Web shop=SHOP/storefront"`)
 }
 
 // Run creates the display, unless the name is taken.

@@ -45,7 +45,7 @@ func (*eventsCmd) Help() string {
 		"futago events --from 15m --severity err",
 		"futago events link down --source 192.0.2.0/24",
 		"futago events -f --kind snmptrap -o json",
-		"futago events --facility WEB,db1 --from 24h",
+		"futago events --facility web1,db2 --from 24h",
 		"futago events 'deny -guest' --from 24h --csv > denied.csv",
 	)
 }

@@ -33,7 +33,7 @@ type jobsAddCmd struct {
 // Help shows examples.
 func (*jobsAddCmd) Help() string {
 	return "It creates an ordinary unit and trigger. Change them with futago job edit and futago trigger edit.\n\n" + examples(
-		`futago job add backup --on db1 --cron "0 2 * * *" --user shop --timeout 1h -- backup.sh`,
+		`futago job add backup --on db2 --cron "0 2 * * *" --user shop --timeout 1h -- backup.sh`,
 		`futago job add sync --on web1 --cron "*/5 * * * *" --if-busy skip -- 'cd /srv/site && git pull'`,
 	)
 }

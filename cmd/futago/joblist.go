@@ -14,7 +14,7 @@ type jobsListCmd struct{}
 
 // Help shows examples.
 func (*jobsListCmd) Help() string {
-	return examples(`futago job add backup --on db1 --cron "0 2 * * *" -- backup.sh`, "futago job run backup --follow", "futago job set nightly.yaml", "futago sessions")
+	return examples(`futago job add backup --on db2 --cron "0 2 * * *" -- backup.sh`, "futago job run backup --follow", "futago job set nightly.yaml", "futago sessions")
 }
 
 // unreadable stands in a column that the caller's role may not read, or whose request has failed.

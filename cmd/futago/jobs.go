@@ -72,8 +72,8 @@ func (*jobsSetCmd) Help() string {
 			"futago job set - <<end",
 			"id: nightly",
 			"jobs:",
-			"  - {id: dump, on: db1, timeout: 1h, run: {command: shop-dump}}",
-			"  - {id: copy, on: db1, when: {job: dump}, run: {command: shop-copy}}",
+			"  - {id: dump, on: db2, timeout: 1h, run: {command: shop-dump}}",
+			"  - {id: copy, on: db2, when: {job: dump}, run: {command: shop-copy}}",
 			"end",
 			"futago job show nightly > nightly.yaml",
 		) + "\n\nSee futago help --manual jobs, and futago explain job for all settings."

@@ -15,6 +15,9 @@ type sessionLogCmd struct {
 	Node    futago.FacilityID `aliases:"on" help:"Only on this node. Also --on."`
 	Follow  bool              `short:"f" xor:"raw" help:"Follow the output until the jobs end."`
 	Raw     bool              `xor:"raw" help:"Write both streams to standard output unchanged, as for a file."`
+
+	// attemptOnly leaves out the runs from before a retry.
+	attemptOnly bool
 }
 
 // Help shows examples.
@@ -116,12 +119,23 @@ func (c *sessionLogCmd) pick(s *futago.SessionDetail) (top *futago.SessionTree, 
 func (c *sessionLogCmd) runs(top *futago.SessionTree) (runs []futago.SessionRun) {
 	each(top, "", func(j *futago.SessionTree, _ string) {
 		for _, r := range j.Runs {
+			if c.attemptOnly && precedesAttempt(&r, top) {
+				continue
+			}
 			if r.Run != "" && r.Node != "" && (c.Node == "" || c.Node == r.Node) {
 				runs = append(runs, r)
 			}
 		}
 	})
 	return runs
+}
+
+// precedesAttempt reports whether the last order of a run is from before the current attempt of a job or net.
+func precedesAttempt(r *futago.SessionRun, top *futago.SessionTree) bool {
+	if r.State == futago.JobEnded {
+		return r.From != "" || r.EndedAt.Before(top.StartedAt)
+	}
+	return r.State != futago.JobRunning
 }
 
 // logName tells the runs of a session apart.

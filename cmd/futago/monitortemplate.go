@@ -132,7 +132,7 @@ type monitorAddCmd struct {
 // Help shows examples.
 func (*monitorAddCmd) Help() string {
 	return examples("futago monitor add linux-host web1", "futago monitor add web-site shop --url https://shop.example.com/",
-		"futago monitor add postgresql db1 --offer --user futago", "futago monitor add redis db1 --name sessions --set port=6380",
+		"futago monitor add postgresql db2 --offer --user futago", "futago monitor add redis db2 --name sessions --set port=6380",
 		"futago monitor add postgresql databases --set port=5433")
 }
 

@@ -30,7 +30,7 @@ type nodesCmd struct {
 
 // Help shows examples.
 func (*nodesCmd) Help() string {
-	return examples("futago nodes", "futago nodes WEB", "futago nodes windows -o json")
+	return examples("futago nodes", "futago nodes SHOP", "futago nodes windows -o json")
 }
 
 // Run lists the nodes.
@@ -145,7 +145,7 @@ type nodeSetCmd struct {
 func (*nodeSetCmd) Help() string {
 	return "For SNMP and databases, see futago credential. Access by SSH and WinRM is set by futago repository import.\n\n" + examples(
 		"futago node set web1 --platform linux --host web1.example.com --address 192.0.2.11",
-		"futago node set web1 --scope WEB --var RACK=7",
+		"futago node set web1 --scope SHOP --var RACK=7",
 	)
 }
 

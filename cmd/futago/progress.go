@@ -81,7 +81,7 @@ func (c *chronicle) failure(whole *futago.SessionTree) error {
 // followSession shows the output of a session that has just started, and ends as [await] does.
 func followSession(e *env, cl *client.Client, id string) error {
 	s, err := currentSession(e, cl, id)
-	log := sessionLogCmd{}
+	log := sessionLogCmd{attemptOnly: true}
 	if only := s.Whole.Jobs; len(only) == 1 && only[0].Jobs == nil { // its lines need no prefix
 		log.Job = only[0].Job
 	}

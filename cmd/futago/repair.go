@@ -19,6 +19,7 @@ type repairFlags struct {
 	Comment string `short:"m" help:"Reason to record."`
 	DryRun  bool   `help:"Only say what would run and what is kept."`
 	Wait    bool   `short:"w" help:"Wait for completion and show progress."`
+	Follow  bool   `short:"f" help:"Wait for completion and show the output."`
 
 	Set map[string]string `xor:"all" mapsep:"none" help:"A corrected input, or the value of a variable that an accepted or kept job should have found in its output." placeholder:"NAME=VALUE"`
 }
@@ -27,7 +28,7 @@ type repairFlags struct {
 func (f repairFlags) repair(op work.WorkOperation, each func([]work.UnfinishedWork) []work.UnfinishedWork) workRepair {
 	op.AsIs, op.Comment, op.DryRun = f.AsIs, f.Comment, f.DryRun
 	op.Variables = f.Set
-	r := workRepair{op: op, wait: f.Wait}
+	r := workRepair{op: op, wait: f.Wait || f.Follow, follow: f.Follow}
 	if f.All {
 		r.each = each
 	}
@@ -44,7 +45,7 @@ type jobsRetryCmd struct {
 
 // Help shows examples.
 func (*jobsRetryCmd) Help() string {
-	return examples("futago job retry nightly --wait", "futago job retry nightly --all", "futago job retry k3f9x2m7 --from dump --dry-run") +
+	return examples("futago job retry nightly --follow", "futago job retry nightly --all", "futago job retry k3f9x2m7 --from dump --dry-run") +
 		"\n\nSee futago help --manual recovery-of-jobs."
 }
 
@@ -73,6 +74,8 @@ func (c *jobsAcceptCmd) Run(e *env) error {
 type workRepair struct {
 	op   work.WorkOperation
 	wait bool
+	// follow shows the output while it waits.
+	follow bool
 	// each, if set, selects the pieces of a unit to take in order.
 	each func([]work.UnfinishedWork) []work.UnfinishedWork
 }
@@ -113,6 +116,9 @@ func (r workRepair) one(e *env, cl *client.Client, target string) error {
 	})
 	if err != nil || !r.wait || r.op.DryRun {
 		return err
+	}
+	if r.follow {
+		return followSession(e, cl, out.Session)
 	}
 	return await(e, cl, out.Session)
 }

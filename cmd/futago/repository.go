@@ -207,12 +207,11 @@ type rulesApplyCmd struct {
 // Help shows a file of rules.
 func (*rulesApplyCmd) Help() string {
 	return "An agent's host that matches no node is registered by the first matching rule:\n\n" +
-		"  revision: 0              as futago repository rules shows it\n" +
 		"  rules:\n" +
 		"  - subnet: 192.0.2.0/24   network of one of its addresses\n" +
 		"    host_name: web*        host name pattern; default: any\n" +
 		"    id: web-{nnn}          web-001, web-002, …; default: {host}\n" +
-		"    scopes: [WEB]"
+		"    scopes: [SHOP]"
 }
 
 // Run replaces the rules.
@@ -229,7 +228,11 @@ func (c *rulesApplyCmd) Run(e *env) error {
 		r.Rules = []futago.RegistrationRule{}
 	}
 	return call(e, func(cl *client.Client, out *futago.Registration) error {
-		return cl.Do(e.ctx, http.MethodPut, registrationPath+dryRunQuery(c.DryRun), newKey(), r, out)
+		ctx, body, err := withRevision(e, cl, registrationPath, doc, r)
+		if err != nil {
+			return err
+		}
+		return cl.Do(ctx, http.MethodPut, registrationPath+dryRunQuery(c.DryRun), newKey(), body, out)
 	}, func(t *tabwriter.Writer, r futago.Registration) {
 		if c.DryRun {
 			row(t, fmt.Sprintf("%d rules would be set.", len(r.Rules)))

@@ -56,7 +56,7 @@ func (l *nodeList) Decode(ctx *kong.DecodeContext) error {
 func (*runCmd) Help() string {
 	return examples(
 		"futago run web1 web2 -- systemctl is-active nginx",
-		"futago run --user backup --script ./tidy.sh db1",
+		"futago run --user backup --script ./tidy.sh db2",
 		"futago run web1 --stdin -- sh <steps.sh",
 		"futago run -d web1 -- 'sleep 600; reboot'",
 	) + "\n\nExit codes: 0 it succeeded on all nodes, 1 it failed on one, 5 a node certainly\ndid not run it, 6 a node may or may not have run it."

@@ -70,7 +70,7 @@ type scopeSetCmd struct {
 
 // Help shows examples.
 func (*scopeSetCmd) Help() string {
-	return examples("futago scope set SHOP --name 'The web shop'", "futago scope set WEB --parent SHOP --add web1,web2")
+	return examples("futago scope set SHOP --name 'The web shop'", "futago scope set DB --parent SHOP --add db2")
 }
 
 // Run changes what was given, and adds a scope that is not there.

@@ -69,23 +69,27 @@ type settingsApplyCmd struct {
 // Run replaces the settings. The revision in the document guards against
 // overwriting a change made meanwhile.
 func (c *settingsApplyCmd) Run(e *env) error {
-	doc, err := c.document(e)
+	file, err := readDefinitions(e, c.File)
+	if err != nil {
+		return err
+	}
+	doc, err := c.document(e, file)
 	if err != nil {
 		return err
 	}
 	return call(e, func(cl *client.Client, out *futago.IntakeSettings) error {
-		return cl.Do(e.ctx, http.MethodPut, settingsPath+c.request(e), newKey(), doc, out)
+		ctx, body, err := withRevision(e, cl, settingsPath, file, doc)
+		if err != nil {
+			return err
+		}
+		return cl.Do(ctx, http.MethodPut, settingsPath+c.request(e), newKey(), body, out)
 	}, func(t *tabwriter.Writer, s futago.IntakeSettings) {
 		row(t, "Settings "+c.outcome("replaced")+"; revision", fmt.Sprint(s.Revision, e.did()))
 	})
 }
 
 // document returns the file as JSON, with its secret references resolved.
-func (c *settingsApplyCmd) document(e *env) (json.RawMessage, error) {
-	b, err := readDefinitions(e, c.File)
-	if err != nil {
-		return nil, err
-	}
+func (c *settingsApplyCmd) document(e *env, b []byte) (json.RawMessage, error) {
 	text, err := textfile.Decode(b)
 	if err != nil {
 		return nil, err

@@ -29,7 +29,7 @@ type silenceAddCmd struct {
 
 // Help shows examples.
 func (*silenceAddCmd) Help() string {
-	return examples(`futago silence add --on web1 --for 2h -m "kernel update"`, `futago silence add --on WEB --from "2027-01-31 23:00" --for 6h`)
+	return examples(`futago silence add --on web1 --for 2h -m "kernel update"`, `futago silence add --on SHOP --from "2027-01-31 23:00" --for 6h`)
 }
 
 // Run creates the silence.

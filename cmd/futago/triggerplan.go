@@ -20,7 +20,7 @@ type triggerPlanCmd struct {
 // Help shows examples.
 func (*triggerPlanCmd) Help() string {
 	return "On a terminal, a trigger's frequent starts are folded into one row. A pipe gets all of them.\n\n" +
-		examples("futago trigger plan", "futago trigger plan --for 2h --node db1", "futago trigger plan --day 2027-01-31 -o json")
+		examples("futago trigger plan", "futago trigger plan --for 2h --node db2", "futago trigger plan --day 2027-01-31 -o json")
 }
 
 // maxPlanParts bounds what is asked for, in parts of a thousand.

@@ -59,6 +59,7 @@ type jobsContinueCmd struct {
 	Again   bool         `help:"Run every job of the current unit, also those that are done or unknown."`
 	DryRun  bool         `help:"Only say what would run."`
 	Wait    bool         `short:"w" help:"Wait for completion and show progress."`
+	Follow  bool         `short:"f" help:"Wait for completion and show the output."`
 }
 
 // Validate is called by the parser.
@@ -67,8 +68,9 @@ func (c *jobsContinueCmd) Validate() error { return workOrUnit(c.Work != "", c.U
 // Run continues the work and prints its session.
 func (c *jobsContinueCmd) Run(e *env) error {
 	r := workRepair{
-		op:   work.WorkOperation{Verb: work.VerbContinue, Current: c.Current, Again: c.Again, Unknown: c.Unknown, DryRun: c.DryRun},
-		wait: c.Wait,
+		op:     work.WorkOperation{Verb: work.VerbContinue, Current: c.Current, Again: c.Again, Unknown: c.Unknown, DryRun: c.DryRun},
+		wait:   c.Wait || c.Follow,
+		follow: c.Follow,
 	}
 	if c.Unit == "" {
 		return r.run(e, c.Work)
@@ -133,7 +135,7 @@ func (c *jobsRunCmd) offerUnfinished(e *env, cl *client.Client) (continued bool,
 	if len(days) == 0 || days[0].Unfinished == "" {
 		return false, nil
 	}
-	next := jobsContinueCmd{Work: days[0].Unfinished, Current: true, Wait: c.Wait}
+	next := jobsContinueCmd{Work: days[0].Unfinished, Current: true, Wait: c.Wait, Follow: c.Follow}
 	plan, err := operateWork(e, cl, next.Work, work.WorkOperation{Verb: work.VerbContinue, Current: true, DryRun: true})
 	if err != nil {
 		return false, nil //nolint:nilerr // it cannot be continued, so there is nothing to offer

@@ -136,6 +136,9 @@ func (m *stubManager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		reply = fmt.Sprintf(`{"status":%d,"code":%q,"detail":"refused"}`, status, cmp.Or(code, "invalid"))
 	case r.Method != http.MethodGet:
 		w.Header().Set(effect.Header, string(effect.Changed))
+	case strings.HasPrefix(r.URL.Path, "/api/v1/settings/"):
+		w.Header().Set("ETag", `"1"`)
+		reply = `{"revision":1}`
 	case m.object != "" && stubReplies[r.URL.Path] == "" && kinds.At(filepath.Dir(r.URL.Path)) != nil:
 		w.Header().Set("ETag", `"1"`)
 		reply = m.object

@@ -64,7 +64,7 @@ var Roles = resource.Declare(resource.Declaration[Role]{
 	Info: resource.Info{
 		Name: "role", Plural: "roles", Class: "role", Write: futago.RoleAdmin, Limit: 1000,
 		Doc:     "A custom role grants permissions by kind of object, within scopes and job units.",
-		Example: "name: web-team\npermissions: {alerts: operate, nodes: read, runs: operate, jobs: write}\nscopes: [WEB]\nunits: [web-*]\nrun_as: [deploy]",
+		Example: "name: web-team\npermissions: {alerts: operate, nodes: read, runs: operate, jobs: write}\nscopes: [SHOP]\nunits: [web-*]\nrun_as: [deploy]",
 	},
 	Validate: (*Role).validate,
 	References: func(r *Role) []resource.Ref {

@@ -153,7 +153,8 @@ func (b builder) object(t reflect.Type) Field {
 		}
 		f := b.field(declared.Type)
 		optional := strings.Contains(declared.Tag.Get("json"), ",omit") || declared.Tag.Get("required") == "false"
-		f.Key, f.Required, f.Help = key, !optional, declared.Tag.Get("doc")
+		isRevision := key == "revision" // every reply has it, but a file may leave it out
+		f.Key, f.Required, f.Help = key, !optional && !isRevision, declared.Tag.Get("doc")
 		f.Description = descriptionOf(t, declared)
 		if enum := declared.Tag.Get("enum"); enum != "" {
 			f.Choices = strings.Split(enum, ",")
