@@ -73,7 +73,7 @@ const guideSession = `
 	CHAT_URL=http://127.0.0.1:9/another play 'changed=1 .*failed=0' site.yml --check --diff
 	grep -F '"********" (changed)' play.out
 	is_site
-	ansible-inventory -i inventory.futago.yml --graph WEB </dev/null 2>&1 | grep -x '  |--shop'
+	ansible-inventory -i inventory.futago.yml --graph SITES </dev/null 2>&1 | grep -x '  |--shop'
 
 	: and curl, and apply
 	m route remove web && m node remove shop
@@ -225,7 +225,7 @@ end
 	tofu init
 	tofu plan -generate-config-out generated.tf >plan.out 2>&1 || true
 	grep Checkout generated.tf
-	grep '"WEB"' generated.tf
+	grep '"SITES"' generated.tf
 	grep -F 'http.url = "{{node.url}}"' plan.out
 	rm generated.tf import.tf
 	printf 'resource "terraform_data" "t" {}\nprovider "futago" { token = terraform_data.t.id }\nresource "futago_scope" "s" { id = "S" }\n' >late.tf
@@ -249,7 +249,7 @@ end
     register: field
     failed_when: field.msg is not search("did you mean channels")
   - futago.futago.silence: {name: patching, nodes: ["{{ item }}"]}
-    loop: [shop, WEB]
+    loop: [shop, SITES]
   - futago.futago.object: {kind: agents, name: gone, state: absent}
 end
 	play 'ok=7 .*changed=3 .*failed=0' edits.yml

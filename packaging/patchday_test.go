@@ -21,7 +21,7 @@ http.server.HTTPServer(("192.0.2.3", 8080), Pager).serve_forever()
 `
 
 const databaseTeam = `
-futago scope set DB --add db1,db2
+futago scope set DB --add fs1,fs2
 echo '{name: pager, webhook: {url: "http://192.0.2.3:8080/"}}' | futago channel set -
 echo '{name: db-team, on: [DB], channels: [pager], group_wait: 0s}' | futago route set -
 echo '{name: load, on: DB, cpu: {}}' | futago monitor set -
@@ -41,11 +41,11 @@ func TestGroups_PatchDay(t *testing.T) {
 	write(t, pages, "")
 	p.start("nsenter", "--net=/run/netns/"+p.net+"w", "python3", "-c", pager, pages)
 	p.form()
-	p.addPair("db", "db1", "db2")
-	p.once("db1", "runuser postgres -c '"+p.postgres+`/initdb -N --no-locale /srv/pg'
+	p.addPair("db", "fs1", "fs2")
+	p.once("fs1", "runuser postgres -c '"+p.postgres+`/initdb -N --no-locale /srv/pg'
 		echo "listen_addresses = '*'" >>/srv/pg/postgresql.conf; echo 'host all all all trust' >>/srv/pg/pg_hba.conf`)
 	p.once("a", databaseTeam)
-	p.await("a", "futago groups move db db1 || true; "+runsOn("db", "db1")) // a new group starts on the node that reports first
+	p.await("a", "futago groups move db fs1 || true; "+runsOn("db", "fs1")) // a new group starts on the node that reports first
 	ask := "PGCONNECT_TIMEOUT=2 " + p.postgres + "/psql -h 192.0.2.21 -U postgres -Atc 'select pg_postmaster_start_time()'"
 	p.await("w", ask)
 	p.start("nsenter", "--net=/run/netns/"+p.net+"w", "bash", "-c", "while sleep 0.5; do "+ask+" >>"+seen+"; done")
@@ -54,26 +54,26 @@ func TestGroups_PatchDay(t *testing.T) {
 	script := regexp.MustCompile("(?s)## Patch both nodes\n\n```sh\n(.*?)```").FindStringSubmatch(read(t, "../docs/groups.md"))
 	write(t, filepath.Join(p.shared, "patch.sh"), patchAndReboot+script[1]+"touch /srv/patched\n")
 	p.once("a", "systemd-run --unit patch bash /srv/patch.sh")
-	for _, node := range []string{"db1", "db2"} {
+	for _, node := range []string{"fs1", "fs2"} {
 		p.await("a", "journalctl -u patch -o cat; test -e /srv/patch-"+node)
 		p.reboot(node, p.restartManagersWithoutStandby)
 		p.once("a", "rm /srv/patch-"+node)
 	}
-	p.await("a", "test -e /srv/patched; "+runsOn("db", "db1"))
+	p.await("a", "test -e /srv/patched; "+runsOn("db", "fs1"))
 	p.await("a", "futago alerts --on DB >/shown; ! grep -E 'group-|agent-connection' /shown")
 	p.await("w", "test $(uniq "+seen+" | tee /dev/stderr | wc -l) = 3")
 	if got := read(t, pages); got != "" {
 		t.Errorf("the team was paged:\n%s", got)
 	}
 
-	p.once("a", "futago maintenance on --node db2; futago silence add --on db2 --for 1h")
-	p.reboot("db2", func() {
-		p.once("db1", "kill -KILL $(head -1 /srv/pg/postmaster.pid)")
+	p.once("a", "futago maintenance on --node fs2; futago silence add --on fs2 --for 1h")
+	p.reboot("fs2", func() {
+		p.once("fs1", "kill -KILL $(head -1 /srv/pg/postmaster.pid)")
 		p.await("w", `grep '"key":"db"' `+pages)
 		p.await("w", ask)
-		p.once("a", `futago maintenance off --node db2; futago maintenance on --node db1 >/shown 2>&1 && exit 1
-			grep 'still on host db1.*host db2 is silent' /shown; grep 'maintenance has begun' /shown
-			futago maintenance on --node db1 --leave-groups`)
+		p.once("a", `futago maintenance off --node fs2; futago maintenance on --node fs1 >/shown 2>&1 && exit 1
+			grep 'still on host fs1.*host fs2 is silent' /shown; grep 'maintenance has begun' /shown
+			futago maintenance on --node fs1 --leave-groups`)
 	})
 	if got := read(t, pages); strings.Contains(got, "group-standby") {
 		t.Errorf("the team was paged about the standby:\n%s", got)
@@ -91,5 +91,5 @@ func (p *bootedPair) restartManagersWithoutStandby() {
 	p.onBoth("systemctl start futago")
 	p.await("a", isFull)
 	// This node is patched next. A leader that had not yet seen its agent would wait 70 s for it.
-	p.await("a", "futago agents | grep -E '^db[12] +db[12] '")
+	p.await("a", "futago agents | grep -E '^fs[12] +fs[12] '")
 }
