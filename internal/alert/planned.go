@@ -11,6 +11,9 @@ import (
 // NegotiationTime is how long a port that was shut down may take to get its link.
 const NegotiationTime = time.Minute
 
+// longestRestart is how long polls may show a planned restart. A device that keeps restarting shows one for longer.
+const longestRestart = time.Hour
+
 var (
 	whileNegotiating = withholding{hold: holdPlanned, reason: "the port has just been enabled; waiting for its link"}
 	afterPlannedWork = withholding{hold: holdPlanned, reason: "the device restarted during a silence or maintenance"}
@@ -24,7 +27,8 @@ func (s *State) planned(p *policy, a *Alert) withholding {
 	switch {
 	case s.Version < holdPlanned.MinVersion():
 	case a.Condition == Restart:
-		if slices.ContainsFunc(s.conditions.of(a.Node, Restart), wasAnnounced) {
+		isOverdue := a.Source == FromMonitor && passed(p.now, a.ChangedAt.Add(longestRestart), longestRestart)
+		if !a.NoData && !isOverdue && slices.ContainsFunc(s.conditions.of(a.Node, Restart), wasAnnounced) {
 			return afterPlannedWork
 		}
 	case a.Source == FromRule && a.Hold == holdPlanned && !passed(p.now, a.Since.Add(NegotiationTime), NegotiationTime):

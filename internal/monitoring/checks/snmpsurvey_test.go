@@ -135,7 +135,9 @@ func TestStandingOfAPort(t *testing.T) {
 		"five days, but not since then": {"1000", []poll{{0, 6 * day, day, statusUp}}, false},
 		"10 Gbit/s since the reboot":    {"10000", []poll{{0, time.Hour, minute, statusUp}}, true},
 		"seven days around a reboot": {"1000", []poll{
-			{0, 30 * day, 24 * day, statusUp}, {20 * minute, minute, 0, statusDown}, {minute, 2 * minute, 2 * minute, statusUp},
+			{0, 30 * day, 24 * day, statusUp},
+			{20 * minute, minute, 0, statusDown},
+			{minute, 2 * minute, 2 * minute, statusUp},
 			{2 * day, 2*day + 2*minute, 2 * minute, statusUp},
 		}, true},
 		"five days around a reboot": {"1000", []poll{

@@ -167,6 +167,20 @@ func TestSimFaultsAfterAPlannedRestartAreTold(t *testing.T) {
 	})
 }
 
+func TestSimRestartLoopAfterASilenceIsTold(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		w := newPolledSwitch(s)
+		w.silence(3 * time.Minute)
+		w.restart(0)
+		w.expect()
+		for range 8 {
+			w.restart(0)
+			time.Sleep(8 * time.Minute)
+		}
+		w.expect(alert.Warning, alert.OK)
+	})
+}
+
 func TestSimClearFollowsThePolledName(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		w := newPolledSwitch(s)
