@@ -105,7 +105,9 @@ func TestJobPrintsSecretsOfItsSession(t *testing.T) {
 	}
 	for _, name := range []string{early.Run, late.Run, search.Run} {
 		var run futago.Run
-		s.must(s.client(at, func(c *client.Client) error { return c.Do(ctx, http.MethodGet, client.RunsPath+"/"+name, "", nil, &run) }))
+		s.must(s.client(at, func(c *client.Client) error {
+			return c.Do(ctx, http.MethodGet, client.RunsPath+"/"+name, "", nil, &run)
+		}))
 		if got := string(run.Result.Stdout.Tail); got != masked {
 			t.Errorf("%s shows %q", name, got)
 		}
