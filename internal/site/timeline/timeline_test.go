@@ -238,8 +238,8 @@ func TestBadQueries(t *testing.T) {
 
 // A departure is recorded as a change of the scope or of the node, by the route that was used.
 func TestChangesOfAFormerScope(t *testing.T) {
-	ago := func(minutes time.Duration) time.Time { return noon.Add(-minutes * time.Minute) }
-	change := func(minutesAgo time.Duration, object, before, after string) access.Entry {
+	ago := func(minutes int) time.Time { return noon.Add(-time.Duration(minutes) * time.Minute) }
+	change := func(minutesAgo int, object, before, after string) access.Entry {
 		c := access.Change{Object: object, Before: []byte(before), After: []byte(after)}
 		return access.Entry{At: ago(minutesAgo), Who: "mai", Changes: []access.Change{c}}
 	}
