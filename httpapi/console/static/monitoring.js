@@ -328,6 +328,10 @@
   });
 
   const nodes = $("#node-form");
+  async function removeSelected() {
+    const ids = await selected(nodes);
+    if (await removeNodes(ids)) done(t("Nodes removed: {}", ids.length));
+  }
   ui.submits($("#edit-nodes form"), async (f) => {
     const ids = await selected(nodes),
       variable = f.variable.value.trim(),
@@ -341,7 +345,7 @@
     done(t("Nodes updated: {}", ids.length));
   });
   ui.submits(nodes, async (f, verb) => {
-    if (verb === "remove") return (await removeNodes(await selected(nodes))) && location.reload();
+    if (verb === "remove") return removeSelected();
     const query = new URLSearchParams(location.search),
       wholeScope = f.all.checked && !f.except && !query.get("search") && !query.get("state");
     const ids = wholeScope ? [nodes.dataset.scope] : await selected(nodes);

@@ -115,7 +115,7 @@ const removeNodes = (() => {
       const heading = name ? t("{} cannot be removed yet", name) : t("The selected nodes cannot be removed yet");
       return ui.inform(heading, await obstacles(ids, e));
     }
-    ui.flash(name ? t("Removed {}.", name) : t("Nodes removed: {}", ids.length));
+    if (name) ui.flash(t("Removed {}.", name));
     return true;
   };
 })();
