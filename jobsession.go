@@ -227,8 +227,6 @@ type SessionRun struct {
 	// OrderedAt is when its turn came, and Attempts how often it has ended. Both are set for a job with at_once.
 	OrderedAt time.Time `json:"ordered_at,omitzero" since:"8"`
 	Attempts  int       `json:"attempts,omitzero" since:"8"`
-	// PassedOver says that it was not started because its agent was away, and is tried again after the job's other nodes.
-	PassedOver bool `json:"passed_over,omitzero" since:"8"`
 }
 
 // JobVerb is what a person can do to a job of a session.

@@ -106,11 +106,6 @@ func (s *session) turn(i int) []int {
 	}
 	n := j.turns[at]
 	j.turns = slices.Delete(j.turns, at, at+1)
-	if j.runs[n].PassedOver {
-		rest := j.turns
-		s.rewind(i, n)
-		j.turns = rest
-	}
 	return []int{n}
 }
 
@@ -118,21 +113,16 @@ func (s *session) turn(i int) []int {
 // enough. It is not nil.
 func turns(j *job) []int {
 	list := []int{}
-	var last []int // their agents were away at their turn
 	for n := range j.runs {
 		switch r := &j.runs[n]; {
 		case r.State == futago.JobEnded && settles(j.def.Nodes, r):
 			return []int{}
 		case r.State == futago.JobWaiting:
 			list = append(list, n)
-		case r.PassedOver:
-			last = append(last, n)
 		}
 	}
-	byPriority := func(a, b int) int { return cmp.Compare(j.runs[b].Priority, j.runs[a].Priority) }
-	slices.SortStableFunc(list, byPriority)
-	slices.SortStableFunc(last, byPriority)
-	return append(list, last...)
+	slices.SortStableFunc(list, func(a, b int) int { return cmp.Compare(j.runs[b].Priority, j.runs[a].Priority) })
+	return list
 }
 
 // settles reports whether no further node is tried after a run.
@@ -237,14 +227,9 @@ func (e *Engine) ended(res *futago.RunResult) {
 		status = s.statusOf(j.def, value)
 	}
 	r.Interrupted = j.Stopping && r.Node != "" && s.recovers()
-	if s.passesOver(j, res) {
-		r.PassedOver, j.turns = true, nil
-	}
 	s.finish(i, n, res.End, status, value, detail)
 	s.backdate(i, n, res)
-	if !r.PassedOver {
-		s.reportRound(i, n, res)
-	}
+	s.reportRound(i, n, res)
 }
 
 // finish ends a run that is under way, and gives its place on the node back.

@@ -12114,8 +12114,6 @@ components:
           additionalProperties:
             type: string
           type: object
-        passed_over:
-          type: boolean
         priority:
           format: int64
           type: integer

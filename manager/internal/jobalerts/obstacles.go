@@ -101,9 +101,6 @@ func (f *finder) inSession(ctx context.Context, s *session) error {
 			continue
 		}
 		f.inRuns(s, j)
-		if err := f.passOverAbsent(ctx, s, j); err != nil {
-			return err
-		}
 		for _, k := range j.inner {
 			if err := f.inConditions(ctx, s, k); err != nil {
 				return err
