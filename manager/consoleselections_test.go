@@ -30,6 +30,7 @@ func (c *consoleSite) pauseFromItsPage() {
 	c.inspectAll("paused-node", "/nodes/sw1")
 	c.See("#monitors .empty", "The checks of this node are paused.")
 	c.Click(`[data-end="monitors/port"]`, "Resume")
+	c.See("#toasts", "Resumed port.")
 	c.admin.awaitAlerts("name=port", 1, (*alert.Alert).Open)
 }
 

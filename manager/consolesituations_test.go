@@ -85,6 +85,7 @@ func TestConsoleSituations(t *testing.T) {
 	c.Open(c.base + "/schedule")
 	c.Click("#trigger-nightly .badges", "")
 	c.Click(`[data-end="triggers/nightly"]`, "Resume")
+	c.See("#toasts", "Resumed nightly.") // the page has reloaded
 	c.agreesOn("triggers/nightly", []string{"silenced"}, "/schedule")
 }
 
