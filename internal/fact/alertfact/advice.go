@@ -95,7 +95,7 @@ func init() {
 	advise("for-channel-failing", "Check the receiver, and then try the channel with futago channel test.", "受信側を確認してから、futago channel test でチャネルをテストしてください。")
 	advise("for-credentials-rejected", "Check whether the account is locked or its password has changed, and correct the stored credential.", "アカウントのロックやパスワードの変更がないか確認し、保存された認証情報を修正してください。")
 	advise("for-destination-failed", "Check that the destination runs, and that the managers can reach it.", "転送先が動作していて、マネージャーから到達できるか確認してください。")
-	advise("for-destination-gap", "Check that the destination accepts data as fast as it arrives.", "転送先が十分な速さでデータを受け付けているか確認してください。")
+	advise("for-destination-gap", "Read why data was lost, and check the limits and the speed of the destination.", "データが失われた理由を読み、転送先の制限と速度を確認してください。")
 	advise("for-directory-failing", "Check the directory server, and then try it with futago directory test.", "ディレクトリーサーバーを確認してから、futago directory test でテストしてください。")
 	advise("for-discovery-failed", "Read what the scan has left out with futago discover show.", "futago discover show でスキャンできなかった範囲を確認してください。")
 	advise("for-group-failover", "Read the cause with futago groups why, and repair the host that failed.", "futago groups why で原因を確認し、障害のあったホストを修復してください。")

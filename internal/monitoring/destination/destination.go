@@ -4,12 +4,9 @@ package destination
 
 import (
 	"cmp"
-	"context"
 	"crypto/x509"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
 	"net"
 	"net/url"
 	"regexp"
@@ -21,7 +18,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -147,48 +143,6 @@ func (s *Server) check(field string) error {
 	for name, value := range s.Headers {
 		if !httpguts.ValidHeaderFieldName(name) || !httpguts.ValidHeaderFieldValue(string(value)) {
 			return fmt.Errorf("%s.headers: %.64q has an invalid name or value", field, name)
-		}
-	}
-	return nil
-}
-
-// Cursor is the last batch of samples, or the last event, that a destination has received.
-type Cursor struct {
-	Samples bool   `json:"samples,omitempty"`
-	Last    uint64 `json:"last"`
-	// NextRepeats is the first event whose repeats are not sent yet. It is 0 without [Destination.Details].
-	NextRepeats uint64 `json:"next_repeats,omitzero" since:"7"`
-}
-
-// Cursors are stored under their destinations' names.
-const Cursors record.Class[Cursor] = "destination cursor"
-
-// Forwarded returns the last batch of samples that all destinations have received.
-func Forwarded(ctx context.Context, r record.Reader) (uint64, error) {
-	all, err := Cursors.Scan(ctx, r, record.Range{})
-	last := uint64(math.MaxUint64)
-	for _, c := range all {
-		if c.Samples {
-			last = min(last, c.Last)
-		}
-	}
-	return last, err
-}
-
-// Start adds a cursor for each new destination of events in a planned change, so that it gets
-// all events after newest, however late its sender starts.
-func Start(ctx context.Context, r record.Reader, b *record.Batch, newest uint64) error {
-	for _, w := range b.Writes {
-		var d Destination
-		if w.Class != Destinations.Class || json.Unmarshal(w.Value, &d) != nil || d.RemoteWrite != nil || d.Backfill {
-			continue
-		}
-		_, found, err := Cursors.Get(ctx, r, w.Name)
-		if err == nil && !found {
-			err = Cursors.Put(b, w.Name, Cursor{Last: newest})
-		}
-		if err != nil {
-			return err
 		}
 	}
 	return nil

@@ -84,7 +84,7 @@ func (r Runner) open(ctx context.Context, replica *task.Replica, docs []record.D
 		}
 		if len(stored) == 0 {
 			destination.Cursors.Delete(&b, c.Name)
-			if err := r.Alerts.Submit(ctx, failure(c.Name, alert.Removed, "the destination was removed")); err != nil {
+			if err := r.Alerts.Submit(ctx, removal(c.Name)); err != nil {
 				return nil, err
 			}
 		}
@@ -114,4 +114,15 @@ func signal(name, key string, p alert.Priority, message string, expire time.Dura
 
 func failure(name string, p alert.Priority, message string) alert.Input {
 	return signal("destination-failed", name, p, message, 0)
+}
+
+func gap(name string, p alert.Priority, message string, expire time.Duration) alert.Input {
+	return signal("destination-gap", name, p, message, expire)
+}
+
+// removal ends the alerts of a destination.
+func removal(name string) alert.Input {
+	in := failure(name, alert.Removed, "the destination was removed; its backlog is sent only if another destination has replaced it")
+	in.Signals = append(in.Signals, gap(name, alert.Removed, "the destination was removed", 0).Signals...)
+	return in
 }

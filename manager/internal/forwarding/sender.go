@@ -27,9 +27,13 @@ const (
 	pollInterval = time.Second
 	busyInterval = 20 * time.Millisecond
 	maxBackoff   = 30 * time.Second
-	// alertAfter consecutive failures raise an alert.
-	alertAfter = 3
-	lossAlert  = time.Hour
+	// alertAfter consecutive failures raise an alert. Unless a credential is refused, they must also last
+	// for restartTime, because a receiver that restarts or throttles briefly loses nothing.
+	alertAfter  = 3
+	restartTime = time.Minute
+	// A loss has an alert for lossAlert. Further losses are signalled once in lossInterval.
+	lossAlert    = time.Hour
+	lossInterval = 10 * time.Second
 
 	batchBytes     = 256 << 10
 	roundSamples   = 50_000 // compressed batches of that size may have many more
@@ -46,9 +50,11 @@ type sender struct {
 	cursor     destination.Cursor
 	client     *destination.Client
 	encoder    timeseries.RemoteWriter
-	lostAt     time.Time
-	names      *task.View[*mib.Table]
-	ripening   ripening
+	// loss describes the latest loss that has yet to be signalled, and lostAt is the time of the last signal.
+	loss     string
+	lostAt   time.Time
+	names    *task.View[*mib.Table]
+	ripening ripening
 	// deliveries counts the pages that the destination has taken.
 	deliveries int
 	// untouched says that no attempt at the page after the cursor has been made, by any leader.
@@ -78,7 +84,9 @@ func (s *sender) run(ctx context.Context) {
 	defer s.client.Close()
 	failures, healthy := 0, false // an earlier leader may have left an alert open
 	busy := false                 // the step before had a full page
+	var failingSince time.Time
 	for ctx.Err() == nil {
+		s.signalLoss(ctx)
 		before, more, err := s.deliveries, false, broken
 		if err == nil {
 			panicked := s.Env.Guard.Work(ctx, s.object, safemode.Running, func() { more, err = s.step(ctx) })
@@ -87,8 +95,12 @@ func (s *sender) run(ctx context.Context) {
 		switch {
 		case ctx.Err() != nil:
 		case err != nil:
+			if failures == 0 {
+				failingSince = time.Now()
+			}
 			failures, healthy = failures+1, false
-			if failures >= alertAfter {
+			isLasting := time.Since(failingSince) >= restartTime || errors.As(err, new(destination.CredentialError))
+			if failures >= alertAfter && isLasting {
 				s.failed(ctx, err)
 			}
 			task.Sleep(ctx, min(pollInterval<<min(failures-1, 8), maxBackoff))
@@ -133,8 +145,14 @@ func (s *sender) failed(ctx context.Context, err error) {
 }
 
 func (s *sender) lost(ctx context.Context, message string) {
-	if time.Since(s.lostAt) > time.Minute && s.submit(ctx, signal("destination-gap", s.to.Name, alert.Warning, message, lossAlert)) {
-		s.lostAt = time.Now()
+	s.loss = message
+	s.signalLoss(ctx)
+}
+
+func (s *sender) signalLoss(ctx context.Context) {
+	isDue := s.loss != "" && time.Since(s.lostAt) >= lossInterval
+	if isDue && s.submit(ctx, gap(s.to.Name, alert.Warning, s.loss, lossAlert)) {
+		s.loss, s.lostAt = "", time.Now()
 	}
 }
 

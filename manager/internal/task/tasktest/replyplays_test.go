@@ -156,7 +156,7 @@ func playDestinations(t *testing.T, list []reply) {
 		time.Sleep(2 * time.Second)
 		s.Measure("n1", "payload", 1)
 		s.Syslog("payload")
-		time.Sleep(30 * time.Second)
+		time.Sleep(90 * time.Second)
 		failed := openAlerts(s, "destination-failed")
 		for _, d := range stores {
 			d.repaired.Store(true)
