@@ -152,14 +152,14 @@ func (s *State) withPeers(a *Alert) []*Alert {
 }
 
 // reports says whether a peer stands for an alert: it is worse, or as bad and older. One that has ended
-// stands only for another that has ended, and that began in its time.
+// stands only for another that has ended, and that began in its time. So does one that flaps and is healthy now.
 func reports(peer, a *Alert) bool {
 	own, other := a.LastProblem().Priority.Rank(), peer.LastProblem().Priority.Rank()
 	precedes := other > own || other == own && peer.ID < a.ID
 	if peer.Open() {
-		return precedes && !peer.Quiet() && (a.Open() || !a.ChangedAt.Before(peer.Since))
+		return precedes && (!peer.Quiet() || a.Quiet()) && (a.Open() || !a.ChangedAt.Before(peer.Since))
 	}
-	return precedes && !a.Open() && !peer.ChangedAt.Before(a.Since)
+	return precedes && (!a.Open() || a.Quiet()) && !peer.ChangedAt.Before(a.Since)
 }
 
 // peerCauses returns a cause for each peer that stands for an alert now.
@@ -252,6 +252,14 @@ func (s *State) endWithPoll(a *Alert, now time.Time, sig Signal) {
 		sig = sig.Saying(a.Condition.Over())
 	}
 	s.endEvents(now, sig)
+}
+
+// endFormerCondition ends the events of a sensor's fault when a poll shows a milder one in its place,
+// as when a UPS changes from its battery to its bypass.
+func (s *State) endFormerCondition(a *Alert, now time.Time, former PartCondition) {
+	if a.Source == FromMonitor && former.IsSensor() && former != a.Condition {
+		s.endEvents(now, Signal{Subject: a.Subject, Condition: former, Priority: OK}.Saying(former.Over()))
+	}
 }
 
 // endEvents ends the rules' other alerts about a signal's condition, unless a poll still shows it.

@@ -221,6 +221,9 @@ func (p *policy) ownCause(i int, a *Alert) (c *cause, waits bool) {
 	if len(d.Alerts) == 0 || ofService && (measured || p.marksHostDown(a)) {
 		return nil, false // a measured value shows that the service answers
 	}
+	if a.reportsStranger() {
+		return nil, false // the node counts as down until an operator has acted on this alert
+	}
 	c = p.dependencies.remember(causeKey{i, a.Node}, func() *cause {
 		alerts := p.downAlerts(a.Node, d)
 		if alerts == nil {

@@ -66,6 +66,12 @@ func (s *State) countFlap(a *Alert, now time.Time) {
 	}
 }
 
+// failsSteadily reports whether the subject of a flapping alert has failed without a break for flapQuiet.
+func (a *Alert) failsSteadily(now time.Time) bool {
+	isFailing := a.Flapping && a.Open() && !a.Quiet() && !a.NoData
+	return isFailing && now.Sub(a.ChangedAt) >= flapQuiet
+}
+
 // Easing is a priority that the subject of a flapping alert has improved to. The alert takes it
 // after flapQuiet, or else it would hide the subject's next change for the worse.
 type Easing struct {

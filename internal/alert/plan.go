@@ -221,6 +221,8 @@ func (s *State) news(p *policy, a *Alert, n Notified) string {
 		return "again"
 	case n.Priority != a.Priority && a.Open():
 		return "changed"
+	case a.failsSteadily(p.now) && a.ChangedAt.After(n.At):
+		return "again"
 	}
 	return ""
 }

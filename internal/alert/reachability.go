@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/repository"
 )
 
@@ -33,6 +35,9 @@ func (a *Alert) unanswered() bool {
 	ofWholeCheck := a.Source == FromMonitor && a.Key == "" && a.Concern != Threshold
 	return ofWholeCheck && a.Open() && !a.Answered && !a.NoData && !a.Quiet()
 }
+
+// reportsStranger reports whether the alert says that another device answers at its node's address.
+func (a *Alert) reportsStranger() bool { return fact.Is(a.Fact, alertfact.OtherDevice) }
 
 // reachabilityChecks returns the checks that decide whether a node is down: those that its template
 // names, or else its pings, or else all that contact it.

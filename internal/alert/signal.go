@@ -74,7 +74,8 @@ func (s *State) signal(now time.Time, sig Signal) {
 		s.close(a, now, Resolved, sig)
 		s.endWithPoll(a, now, sig)
 	default:
-		if again {
+		wasOnlyASymptom := a.Source == FromMonitor && a.Hold.ofCause() && len(a.Notified) == 0
+		if again && !wasOnlyASymptom {
 			a.keepOccurrence()
 		}
 		s.update(a, now, sig, c, again)
@@ -208,7 +209,7 @@ func (a *Alert) keepOccurrence() {
 // update applies the report of a problem to its alert.
 func (s *State) update(a *Alert, now time.Time, sig Signal, c change, again bool) {
 	s.label(a, sig)
-	wasUnanswered := a.unanswered()
+	wasUnanswered, wasStranger, condition := a.unanswered(), a.reportsStranger(), a.Condition
 	s.recordChange(a, now, sig, c)
 	isNews := c == worsened || again || a.Quiet()
 	allSent := len(a.Notified) > 0 && len(a.Pending) == 0
@@ -229,12 +230,15 @@ func (s *State) update(a *Alert, now time.Time, sig Signal, c change, again bool
 	}
 	s.adopt(a, now, sig)
 	s.setCondition(a, sig)
+	if c == improved {
+		s.endFormerCondition(a, now, condition)
+	}
 	if c == opened || c == worsened || a.Source != FromMonitor {
 		s.setExplainers(a, sig.Explainers, true)
 	} else {
 		s.followExplainers(a, sig)
 	}
-	if a.unanswered() != wasUnanswered {
+	if a.unanswered() != wasUnanswered || a.reportsStranger() != wasStranger {
 		s.policy.nodeChanged(a.Node)
 	}
 	s.touch(a)

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -49,6 +50,7 @@ type address struct {
 	mu      sync.Mutex
 	device  simDevice
 	manners map[monitoring.IdentitySource]manner
+	isOff   atomic.Bool
 }
 
 func newAddress(s *tasktest.Sim, first simDevice) *address {
@@ -67,6 +69,8 @@ func (a *address) check(_ context.Context, c *monitoring.Check, _ *futago.Node) 
 	defer a.mu.Unlock()
 	source := c.IdentitySource()
 	switch {
+	case a.isOff.Load():
+		return monitoring.Result{{Outcome: monitoring.Failed, Message: "no reply"}}
 	case c.Scrape != nil:
 		return monitoring.Result{{Samples: &monitoring.Samples{}}}
 	case source == "", a.manners[source] == hides:
@@ -392,4 +396,27 @@ func TestSimNewLeaderKnowsTheLastIdentityCheck(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A switch is replaced: its node is down, and stays so until the new one is accepted.
+func TestSimStrangerAfterAnOutageIsTold(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		a := newAddress(s, oldDevice("core", "S1", "e1", "k"))
+		s.Remove(monitoring.Monitors, "ssh")
+		s.Set(alert.Dependencies, `{"name":"own","on":["gw"],"parents":["gw"],"alerts":["ping"]}`)
+		a.isOff.Store(true)
+		time.Sleep(2 * time.Minute)
+		a.show(oldDevice("core", "S2", "e2", "k"), nil)
+		a.isOff.Store(false)
+		time.Sleep(2 * time.Minute)
+		if got := ops.Notices("system"); len(got) != 1 || !fact.Is(got[0].Fact, alertfact.OtherDevice) {
+			s.Fatalf("got %+v", got)
+		}
+		a.accept()
+		time.Sleep(2 * time.Minute)
+		if got := ops.Notices("system"); len(got) != 2 || got[1].Priority != alert.OK {
+			s.Errorf("after accepting it: %+v", got)
+		}
+	})
 }

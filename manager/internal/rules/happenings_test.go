@@ -260,3 +260,41 @@ func TestSimEnabledPortWithoutALinkIsTold(t *testing.T) {
 		w.expect()
 	})
 }
+
+func TestSimBatteryEndsWithTheBypass(t *testing.T) {
+	tasktest.Seeds(t, 3, func(s *tasktest.Sim) {
+		w := newPolledSwitch(s)
+		w.change(func() { w.onBattery = true })
+		w.send("M.33.2.3 M.33.1.6.2.1.2.1=M.33.1.6.3.2")
+		w.expect(alert.Critical)
+		time.Sleep(s.Within(time.Minute))
+		w.change(func() { w.onBattery, w.onBypass = false, true })
+		w.sendUnreliably("M.33.2.4 M.33.1.6.2.1.2.1=M.33.1.6.3.2", bypass)
+		time.Sleep(4 * time.Minute)
+		if rows := w.rows(); len(rows) != 1 || rows[0].Priority != alert.Warning {
+			s.Errorf("got the rows %+v", rows)
+		}
+	})
+}
+
+func TestSimFlappingPortThatDiesIsTold(t *testing.T) {
+	tasktest.Seeds(t, 3, func(s *tasktest.Sim) {
+		w := newPolledSwitch(s)
+		uplink := w.ports[0]
+		for range 6 + s.Rand.IntN(3) {
+			w.send(w.flip(uplink, 0)...)
+			time.Sleep(12 * time.Second)
+			w.send(w.flip(uplink, 0)...)
+			time.Sleep(25 * time.Second)
+		}
+		told := len(w.ops.Accepted())
+		w.send(w.flip(uplink, 0)...)
+		time.Sleep(6 * time.Minute)
+		w.read = told
+		w.expect(alert.Warning)
+		w.expect()
+		w.send(w.flip(uplink, 0)...)
+		time.Sleep(6 * time.Minute)
+		w.expect(alert.OK)
+	})
+}

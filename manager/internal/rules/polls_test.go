@@ -48,6 +48,7 @@ type polledSwitch struct {
 	ports     []*switchPort
 	fanFailed bool
 	onBattery bool
+	onBypass  bool
 	inTest    bool
 	// started is when it last did. It answers no poll before that.
 	started   time.Time
@@ -93,6 +94,10 @@ func (w *polledSwitch) check(_ context.Context, c *monitoring.Check, _ *futago.N
 	}
 	if c.SNMP.Table == "sensors" {
 		failed := map[bool]monitoring.Outcome{true: monitoring.Failed}
+		if w.onBypass {
+			bypassed := monitoring.Item{Key: "Output source", Outcome: monitoring.Degraded, Condition: alert.SensorFault(outputSource)}
+			return monitoring.Result{{Key: "Fan 1"}, {Key: "Output", Condition: alert.OnBattery}, bypassed}
+		}
 		if w.inTest {
 			return monitoring.Result{{Key: "Fan 1"}, {Key: "Output", Condition: alert.BatteryTest}, {Key: "Output source", Condition: alert.BatteryTest}}
 		}
