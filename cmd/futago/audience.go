@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -18,6 +19,8 @@ const (
 	shortRun = 250 * time.Millisecond
 	// quietEnd is how long the output of a run that is over may stand still.
 	quietEnd = 10 * time.Second
+	// lastOutput is how long the output of an ended run may hold back that of later runs.
+	lastOutput = 2 * time.Second
 	// slowStart is how long a run waits for its agent before that is worth a line.
 	slowStart = 3 * time.Second
 )
@@ -38,6 +41,8 @@ type listener struct {
 	stop  context.CancelFunc
 	done  chan struct{}
 	heard atomic.Int64 // how often something came
+	// awaited is set once later runs have waited for this one's output.
+	awaited bool
 
 	// What follows is set before done is closed.
 	err  error     // why it has ended
@@ -91,10 +96,14 @@ func (a *audience) listen(name, prefix string) {
 // attend follows the runs of a session, and reports whether all that was followed has ended.
 func (a *audience) attend(runs []futago.SessionRun, prefix func(futago.SessionRun) string) (quiet bool) {
 	quiet = true
-	for _, r := range runs {
-		if r.State == futago.JobEnded && a.live[r.Run] == nil {
+	for _, r := range endedRuns(runs) {
+		if l := a.live[r.Run]; l != nil && !l.gaveUp() {
+			l.awaitLastOutput()
+		} else {
 			a.replay(r.Run, prefix(r))
 		}
+	}
+	for _, r := range runs {
 		a.listen(r.Run, prefix(r))
 		quiet = quiet && a.live[r.Run] != nil
 	}
@@ -123,6 +132,36 @@ func (a *audience) attend(runs []futago.SessionRun, prefix func(futago.SessionRu
 		}
 	}
 	return quiet
+}
+
+// endedRuns returns the runs that have ended, in that order, so that a job's output precedes its successor's.
+func endedRuns(runs []futago.SessionRun) []futago.SessionRun {
+	ended := slices.DeleteFunc(slices.Clone(runs), func(r futago.SessionRun) bool { return r.State != futago.JobEnded })
+	slices.SortStableFunc(ended, func(a, b futago.SessionRun) int { return a.EndedAt.Compare(b.EndedAt) })
+	return ended
+}
+
+// gaveUp reports whether the listener has stopped because its run had not begun.
+func (l *listener) gaveUp() bool {
+	select {
+	case <-l.done:
+		return !l.idle.IsZero()
+	default:
+		return false
+	}
+}
+
+// awaitLastOutput waits for the rest of an ended run's output, once and for at most lastOutput.
+func (l *listener) awaitLastOutput() {
+	if l.awaited {
+		return
+	}
+	l.awaited = true
+	select {
+	case <-l.done:
+		l.end()
+	case <-time.After(lastOutput):
+	}
 }
 
 // finish shows what is left of the output of a run that is over.
