@@ -155,12 +155,17 @@ func TestDestinations(t *testing.T) {
 		{"name":"vm","remote_write":{"url":"http://127.0.0.1:%d/api/v1/write","labels":{"site":"tokyo"}}},
 		{"name":"ch","backfill":true,"clickhouse":{"url":"http://127.0.0.1:%d/","user":"default","password":"s3cret"}},
 		{"name":"log","backfill":true,"syslog":{"address":"127.0.0.1:%d"}}]`, victoria.Port, clickHouse.Port, syslog.Port))
-	admin.await("alerts", `"key":"log"`) // so the cursors exist
+	awaitFailure := func(destination string) {
+		t.Helper()
+		time.Sleep(time.Minute) // a shorter failure raises no alert
+		admin.await("alerts", fmt.Sprintf(`"key":%q`, destination))
+	}
+	awaitFailure("log") // so the cursors exist
 	const hostile = `x'); DROP TABLE futago_events; -- "日本語" \`
 	s.send(hostile, at)
 	s.recorded(at, hostile)
 	s.measure(at, "n1", "queue", 1)
-	admin.await("alerts", `"key":"vm"`)
+	awaitFailure("vm")
 
 	s.measure(at, "n1", "queue", 2)
 	s.must(os.WriteFile(filepath.Join(syslog.Dir, "rsyslog.conf"), fmt.Appendf(nil, rsyslogConfig, syslog.Port, syslog.Dir), 0o644))

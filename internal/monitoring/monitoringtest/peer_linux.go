@@ -2,13 +2,15 @@ package monitoringtest
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"math/rand/v2"
 	"net"
-	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -33,11 +35,6 @@ type Peer struct {
 func NewPeer(t testing.TB) *Peer {
 	t.Helper()
 	tier.Lab(t)
-	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
 	dir, err := os.MkdirTemp("/tmp", "futago-peer") //nolint:usetesting // another user must reach it, by a path short enough for sockets
 	if err == nil && os.Geteuid() == 0 {
 		err = os.Chown(dir, nobody, nobody)
@@ -46,7 +43,46 @@ func NewPeer(t testing.TB) *Peer {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	return &Peer{dir, netip.MustParseAddrPort(l.Addr().String()).Port(), t}
+	return &Peer{dir, freePort(t), t}
+}
+
+// Peers' ports are below Linux's ephemeral range, so that no client takes one before its server has started.
+const (
+	firstPort = 25000
+	portCount = 7000
+)
+
+// usedPorts has the ports that this process has given to its peers.
+var usedPorts sync.Map
+
+// freePort returns a loopback port that is free for both TCP and UDP.
+func freePort(t testing.TB) uint16 {
+	t.Helper()
+	const attempts = 100
+	for range attempts {
+		port := firstPort + rand.N[uint16](portCount)
+		if _, isUsed := usedPorts.LoadOrStore(port, true); !isUsed && isFree(t.Context(), port) {
+			return port
+		}
+	}
+	t.Fatal("found no free port")
+	return 0
+}
+
+func isFree(ctx context.Context, port uint16) bool {
+	var config net.ListenConfig
+	address := fmt.Sprint("127.0.0.1:", port)
+	tcp, err := config.Listen(ctx, "tcp", address)
+	if err != nil {
+		return false
+	}
+	defer tcp.Close()
+	udp, err := config.ListenPacket(ctx, "udp", address)
+	if err != nil {
+		return false
+	}
+	defer udp.Close()
+	return true
 }
 
 func (p *Peer) command(line string) *exec.Cmd {
