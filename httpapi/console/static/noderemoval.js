@@ -44,8 +44,14 @@ const removeNodes = (() => {
     return !ofOwnValues && !["nodes", "scopes", "displays"].includes(kind);
   }
 
-  // describe resolves to the sentences of the question, from the report of a dry run.
-  async function describe(ids, { changes, warnings = [], losses = [] }) {
+  // isInOwnScope reports whether a node is in a scope that no template has made.
+  async function isInOwnScope(node) {
+    const applied = await read(`template-uses?${new URLSearchParams({ node: node.id })}`);
+    return Boolean(node.scopes?.some((scope) => !applied.some((use) => use.on === scope)));
+  }
+
+  // describe resolves to the sentences of the question, from the report of a dry run. node is set if there is only one.
+  async function describe(ids, node, { changes, warnings = [], losses = [] }) {
     const [agents, displays] = await Promise.all([read("agents"), read("displays")]);
     const removed = new Set(ids),
       one = ids.length === 1;
@@ -53,6 +59,7 @@ const removeNodes = (() => {
     const pages = displays.filter((page) => changes.some((c) => c.kind === "displays" && c.name === page.name));
     const settings = [...new Set(changes.filter(isSetting).map((c) => c.name))];
     const endsMore = losses.some((loss) => loss.kind !== "history"); // the sentences below cover the history
+    const needsDetails = !node || endsMore || settings.length > 0 || (await isInOwnScope(node));
     const general = one
       ? [
           t("Its checks stop, and their alerts close."),
@@ -76,7 +83,8 @@ const removeNodes = (() => {
         (one
           ? t("Settings that name it are changed, or removed if they serve nothing else: {}", listed(settings))
           : t("Settings that name them are changed, or removed if they serve nothing else: {}", listed(settings))),
-      warnings.length > 0 &&
+      needsDetails &&
+        warnings.length > 0 &&
         h(
           "details",
           { open: endsMore },
@@ -100,7 +108,8 @@ const removeNodes = (() => {
   // It resolves to whether they were removed.
   return async (ids) => {
     const path = `/api/v1/nodes/${encodeURIComponent(ids[0])}`,
-      name = ids.length === 1 && ((await ui.api("GET", path)).reply.name || ids[0]);
+      node = ids.length === 1 ? (await ui.api("GET", path)).reply : undefined,
+      name = node && (node.name || node.id);
     const send = (query, headers) =>
       name
         ? ui.api("DELETE", path + query, undefined, headers)
@@ -108,7 +117,7 @@ const removeNodes = (() => {
     try {
       const { reply } = await send("?dry_run=true", { Accept: "application/vnd.futago.report+json" });
       const question = name ? t("Remove {}?", name) : t("Remove the selected nodes ({})?", ids.length);
-      if (!(await ui.confirm(question, await describe(ids, reply)))) return false;
+      if (!(await ui.confirm(question, await describe(ids, node, reply)))) return false;
       await send("");
     } catch (e) {
       if (e.status !== 409) throw e;

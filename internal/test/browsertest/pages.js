@@ -115,6 +115,18 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
     return count;
   }
 
+  // heldNodes compares a wall's row for each badge, which names three nodes and counts the others.
+  async function heldNodes() {
+    const wordOf = (c) => c.is === "maintenance" ? "in maintenance" : `${c.partly ? "partly " : ""}${c.is}`;
+    const badgesOf = ({ situation }) => situation.conditions.filter((c, i, list) => c.is !== list[i - 1]?.is).map(wordOf);
+    const badges = (await get("nodes?situation=true")).flatMap(badgesOf).sort();
+    const counts = [...Map.groupBy(badges, (word) => word).values()].map((list) => list.length);
+    const rows = all("#held-nodes .condition > span:last-child");
+    same("named nodes of each badge", rows.map((row) => all("a", row).length), counts.map((n) => Math.min(n, 3)));
+    same("other nodes of each badge", rows.map((row) => /(\d+) more$/.exec(row.textContent)?.[1] ?? 0), counts.map((n) => Math.max(n - 3, 0)));
+    fixed("#held-nodes .condition > span:last-child");
+  }
+
   const exitOf = (j) => j.runs && j.value;
   const outputSizes = (run) => [run.result?.stdout.size || null, run.result?.stderr.size || null];
   async function jobDetail(j) {
@@ -163,6 +175,7 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       numbers("#silenced h2", silenced.length || null);
       same("ends of no silence", all("#silenced time").filter((e) => !silenced.some((s) => Date.parse(s.until) === Date.parse(e.dateTime))).length, 0);
       fixed("#silenced time");
+      if (location.pathname === "/wall") await heldNodes();
       for (const type of ["disk", "cpu", "memory"]) {
         const top = (await usage(type)).slice(0, 5);
         texts(`#top-${type} li a`, top.map((u) => u.node));
