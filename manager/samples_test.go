@@ -143,7 +143,30 @@ input(type="imtcp" address="127.0.0.1" port="%d")
 template(name="line" type="string" string="%%hostname%% %%app-name%% %%msgid%% %%msg%%\n")
 action(type="omfile" file="%s/received" template="line")`
 
-// TestDestinations sends to real servers, which start late.
+// refuseRequest waits for a request to a port of this host, and answers it with 503.
+func refuseRequest(t *testing.T, port int) {
+	t.Helper()
+	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", fmt.Sprint("127.0.0.1:", port))
+	if err != nil {
+		t.Fatal(err)
+	}
+	asked, notify := context.WithCancel(t.Context())
+	defer notify()
+	server := &httptest.Server{Listener: l, Config: &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusServiceUnavailable)
+		notify()
+	})}}
+	server.Start()
+	defer server.Close()
+	select {
+	case <-asked.Done():
+	case <-time.After(time.Minute):
+		tier.Missedf(t, "nothing is sent to port %d", port)
+	}
+}
+
+// TestDestinations sends to real servers, which start late. The simulations of the forwarding
+// task test the alert about a receiver that stays down.
 func TestDestinations(t *testing.T) {
 	victoria, clickHouse, syslog := monitoringtest.NewPeer(t), monitoringtest.NewPeer(t), monitoringtest.NewPeer(t)
 	admin := newAdmin(t)
@@ -155,17 +178,12 @@ func TestDestinations(t *testing.T) {
 		{"name":"vm","remote_write":{"url":"http://127.0.0.1:%d/api/v1/write","labels":{"site":"tokyo"}}},
 		{"name":"ch","backfill":true,"clickhouse":{"url":"http://127.0.0.1:%d/","user":"default","password":"s3cret"}},
 		{"name":"log","backfill":true,"syslog":{"address":"127.0.0.1:%d"}}]`, victoria.Port, clickHouse.Port, syslog.Port))
-	awaitFailure := func(destination string) {
-		t.Helper()
-		time.Sleep(time.Minute) // a shorter failure raises no alert
-		admin.await("alerts", fmt.Sprintf(`"key":%q`, destination))
-	}
-	awaitFailure("log") // so the cursors exist
+	refuseRequest(t, clickHouse.Port) // so the cursors exist
 	const hostile = `x'); DROP TABLE futago_events; -- "日本語" \`
 	s.send(hostile, at)
 	s.recorded(at, hostile)
 	s.measure(at, "n1", "queue", 1)
-	awaitFailure("vm")
+	refuseRequest(t, victoria.Port)
 
 	s.measure(at, "n1", "queue", 2)
 	s.must(os.WriteFile(filepath.Join(syslog.Dir, "rsyslog.conf"), fmt.Appendf(nil, rsyslogConfig, syslog.Port, syslog.Dir), 0o644))
@@ -202,7 +220,7 @@ func TestDestinations(t *testing.T) {
 		await(clickHouse, `^\nosaka\ntokyo\n$`, query+`"SELECT DISTINCT site FROM `+table+` ORDER BY site"`)
 	}
 	await(syslog, `(?s)futago-syslog \d+ app: `+regexp.QuoteMeta(hostile)+`(.*n1 futago-customtrap){3}`, "cat received")
-	s.require("resolved alerts", func() error {
+	s.require("no alert about a destination", func() error {
 		if open, _ := s.rest(at, 200, "GET", "/alerts", ""); strings.Contains(open, "destination-") {
 			return fmt.Errorf("got %s", open)
 		}

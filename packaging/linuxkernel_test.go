@@ -77,6 +77,18 @@ const repairKernel = `
 	rpc.nfsd -N 3 --grace-time 10 1
 `
 
+// The default times between a fault and its message.
+const (
+	checkInterval  = time.Minute
+	checkRest      = checkInterval / 4 // after a monitor's first check, the second may come that much later
+	checkTimeout   = 10 * time.Second
+	dependencyWait = time.Minute
+	groupWait      = 30 * time.Second
+
+	// confirmedWithin is how soon a monitor with confirm: 2 reports a fault that begins just after a check.
+	confirmedWithin = checkRest + 2*checkInterval + checkTimeout + dependencyWait + groupWait
+)
+
 // TestLinuxHost_Kernel causes the faults of linux-host that need a kernel of their own.
 func TestLinuxHost_Kernel(t *testing.T) {
 	tier.Lab(t)
@@ -105,7 +117,7 @@ func TestLinuxHost_Kernel(t *testing.T) {
 	}()
 	run(healthyKernel)
 	run(breakKernel)
-	box.expect(toldWithin,
+	box.expect(confirmedWithin,
 		`^critical server linux-raid \[md0\]: md0 is degraded, without loop1`,
 		`^warning server linux-bonds \[eth1\]: link eth1 of bond1 is down, and 1 of 3 are up`,
 		`^critical server linux-disk \[/data\].*read-only`,
@@ -113,11 +125,11 @@ func TestLinuxHost_Kernel(t *testing.T) {
 		`^warning server linux-mounts \[/mnt/nas\].*hangs`,
 		`^warning server out-of-memory \[tail\]`)
 	run(repairKernel)
-	box.expect(toldWithin,
+	box.expect(confirmedWithin,
 		`^warning server linux-raid \[md0\]: md0 is rebuilding loop1`,
 		`^ok server linux-bonds \[eth1\]`, `^ok server linux-disk \[/data\]`, `^ok server linux-disk \[/gone\]`, `^ok server linux-mounts`)
 	run(`echo 100000 >/sys/block/md0/md/sync_speed_max`)
-	box.expect(toldWithin, `^ok server linux-raid`)
+	box.expect(confirmedWithin, `^ok server linux-raid`)
 }
 
 func runInMachine(t *testing.T) {

@@ -23,14 +23,14 @@ func TestMain(m *testing.M) {
 
 // host has an agent.
 type host struct {
-	t      *testing.T
+	t      testing.TB
 	dir    string
 	config string
 	agent  *exec.Cmd
 }
 
 // newHost enrols a host at the managers.
-func newHost(t *testing.T, s *site, settings string, managers ...*siteManager) *host {
+func newHost(t testing.TB, s *site, settings string, managers ...*siteManager) *host {
 	dir := t.TempDir()
 	h := &host{t: t, dir: filepath.Join(dir, "data"), config: filepath.Join(dir, "agent.toml")}
 	text := fmt.Sprintf("data_dir = %q\n%s\n", h.dir, settings)

@@ -31,7 +31,7 @@ import (
 // site is a cluster whose managers speak the agents' protocol and keep runs as the log
 // does, in memory.
 type site struct {
-	t    *testing.T
+	t    testing.TB
 	keys *cluster.Keys
 	ca   *cluster.AgentCA
 
@@ -73,7 +73,7 @@ type siteManager struct {
 	parks bool
 }
 
-func newSite(t *testing.T) *site {
+func newSite(t testing.TB) *site {
 	d, err := cluster.Init(cluster.InitOptions{
 		Dir: filepath.Join(t.TempDir(), "a"), ClusterName: "test", ThirdVote: cluster.ThirdVoteRegister, Invitation: "fgw1.x",
 		Addresses: cluster.Addresses{Cluster: "127.0.0.1:7701", API: "127.0.0.1:7700"}, Now: time.Now(),

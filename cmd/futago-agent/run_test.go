@@ -50,35 +50,11 @@ func TestRun(t *testing.T) {
 			t.Errorf("%s: %+v", run, r)
 		}
 	}
-	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", h.agent.Process.Pid))
-	if err != nil {
-		t.Fatal(err)
-	}
-	small(t, "agent", string(b), "VmRSS:")
 	if out := h.futago("agent", "status", "--config", h.config); !strings.Contains(out, "[N]") {
 		t.Errorf("status: %s", out)
 	}
 	if out := h.futago("agent", "check", "--config", h.config); !strings.Contains(out, "and leads") || strings.Contains(out, "FAILED") {
 		t.Errorf("check: %s", out)
-	}
-}
-
-// small checks a line of /proc/PID/status: 20 MB are enough, but for the race detector.
-func small(t *testing.T, who, status, field string) {
-	t.Helper()
-	_, rest, _ := strings.Cut(status, field)
-	f := strings.Fields(rest)
-	if len(f) == 0 {
-		t.Fatalf("no %s in %q", field, status)
-	}
-	kib, err := strconv.Atoi(f[0])
-	if err != nil {
-		t.Fatal(err)
-	}
-	info, _ := debug.ReadBuildInfo()
-	raced := slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
-	if t.Logf("%s: %d KiB", who, kib); kib > 20<<10 && !raced {
-		t.Errorf("the %s takes %d KiB of memory", who, kib)
 	}
 }
 

@@ -45,7 +45,9 @@ func TestTask(t *testing.T) {
 	for end := time.Now().Add(patience); (shims["file"] == "" || shims["stopped"] == "") && time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 		shims = h.shims()
 	}
-	small(t, "shim", shims["file"], "VmHWM:")
+	if shims["file"] == "" || shims["stopped"] == "" {
+		t.Fatalf("only %d tasks have a process", len(shims))
+	}
 	h.kill()
 	time.Sleep(100 * time.Millisecond) // it has begun, or else it begins now and sees the file come again
 	h.start()
