@@ -54,6 +54,8 @@ type demo struct {
 	net string // first three bytes of all addresses
 	// The hosts: one for the witness and each manager.
 	hostA, hostB, hostW string
+	// memory is a directory on a memory file system, which lasts as long as this run.
+	memory string
 
 	parts  *errgroup.Group
 	user   string
@@ -90,6 +92,10 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	d.o = o
+	if d.memory, err = os.MkdirTemp("/dev/shm", "futago-demo-"); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(d.memory)) }()
 	var running context.Context
 	d.parts, running = errgroup.WithContext(ctx)
 	d.parts.Go(func() error { return d.start(running) })
@@ -136,6 +142,9 @@ func (d *demo) start(ctx context.Context) error {
 			if err := d.make(ctx, m.name, invitation, "--config", config, "--cluster", m.host+":"+portCluster); err != nil {
 				return err
 			}
+		}
+		if err := d.linkRunDir(m.name); err != nil {
+			return err
 		}
 		d.supervise(ctx, "manager "+m.name, "controller", "--config", config)
 		d.supervise(ctx, groupService(m.name), "groups", "serve", "--config", config)

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"path/filepath"
 	"strconv"
 	"time"
 
@@ -30,6 +31,16 @@ func (d *demo) pageURL() string { return "http://" + d.pageAddress() + "/" }
 
 // groupService names the process that runs the groups of a manager's host.
 func groupService(member string) string { return "groups " + member }
+
+// runDirOf returns the run directory of the groups on the host that has a data directory.
+func runDirOf(dataDir string) string { return dataDir + "-groups" }
+
+// linkRunDir makes a host's run directory a link into memory. It is written at each renewal of a lease,
+// so an installation has it below /run.
+func (d *demo) linkRunDir(member string) error {
+	link, target := runDirOf(d.path(member)), filepath.Join(d.memory, member)
+	return errors.Join(os.Mkdir(target, 0o755), os.RemoveAll(link), os.Symlink(target, link))
+}
 
 func (d *demo) webGroup() futago.Group {
 	const server = "server"

@@ -6,10 +6,8 @@ import (
 	"io/fs"
 	"net"
 	"os"
-	"path/filepath"
 	"strings"
 	"syscall"
-	"time"
 
 	"github.com/pelletier/go-toml/v2"
 
@@ -67,7 +65,6 @@ func writeConfig(path, dir, host string) error {
 	c := config.Default()
 	c.DataDir = dir
 	c.APIListen, c.ClusterListen = at(portAPI), at(portCluster)
-	c.Timing.Heartbeat = futago.Duration(200 * time.Millisecond)
 	c.MinFree = 64 << 20
 	c.Controller.Listen, c.Controller.User = at(portController), ""
 	c.Syslog.UDP, c.Syslog.TCP, c.Syslog.TLS = at(portSyslog), at(portSyslog), at(portSyslogTLS)
@@ -75,10 +72,7 @@ func writeConfig(path, dir, host string) error {
 	c.CustomTrap.HTTP, c.CustomTrap.HTTPS = at(portCustom), ""
 	// Whoever tries groups here must not have his machine reset.
 	c.Groups.Fence = config.FenceNone
-	var err error
-	if c.Groups.RunDir, err = filepath.Abs(dir + "-groups"); err != nil {
-		return err
-	}
+	c.Groups.RunDir = runDirOf(dir)
 	b, err := toml.Marshal(c)
 	if err != nil {
 		return err
