@@ -136,11 +136,11 @@ test-peers: deps ## lab: Active Directory, LemonLDAP::NG, Prometheus 3, and a cu
 test-features: deps build ## lab: the part of test-lab that CI runs: at least one test for each feature
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago integration/test.sh features
 
-compat: ## check: compare the Go API, REST API and command line with each release
+compat: ## check: compare the REST API and the command line with the last release
 	$(COMPILE) integration/compat.sh
 
-# The release that bench-site and bench-reads compare with: 0.7.0.
-BASELINE ?= build/release/22baa2c2/bin/futago
+# The release that bench-site and bench-reads compare with: 0.8.0.
+BASELINE ?= build/release/6e1e58e4/bin/futago
 
 build/release/%/bin/futago:
 	source=$$(mktemp -d) && trap 'rm -rf "$$source"' EXIT && git archive $* | tar -x -C "$$source" && \
@@ -251,6 +251,7 @@ build/zabbix-agent2:
 
 .PHONY: bench-agent
 bench-agent: deps build build/zabbix-agent2 ## bench: one agent with linux-host beside the node exporter and Zabbix agent 2, as root: MINUTES=10
+	$(GO) test ./cmd/futago-agent -run '^$$' -bench Memory -benchtime 3x
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./packaging -run '^$$' -bench Agent -benchtime 1x -timeout 0 -minutes $(or $(MINUTES),10)
 
 .PHONY: bench-winrm

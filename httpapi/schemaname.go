@@ -8,17 +8,28 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 )
 
-// schemaName prefixes the types of internal packages with their package's name, because
-// all schemas share one name space. The bodies that routes declare themselves have no prefix.
+const modulePath = "github.com/futago/futago"
+
+// schemaPrefixes pins the names of schemas, which generated clients use, so that a package can move.
+// It has the packages whose prefix is not their own name.
+var schemaPrefixes = map[string]string{
+	modulePath: "",
+}
+
+// schemaName prefixes a type's name with that of its package, because all schemas share one name space.
+// The bodies that routes declare themselves have no prefix, and neither have the types of libraries.
 func schemaName(t reflect.Type, hint string) string {
 	name := huma.DefaultSchemaNamer(t, hint)
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
-	internal := strings.Contains(t.PkgPath(), "/internal/") || strings.Contains(t.PkgPath(), "/probes/")
-	if !internal || strings.Contains(t.PkgPath(), "/httpapi/") {
+	if prefix, isPinned := schemaPrefixes[t.PkgPath()]; isPinned {
+		return prefix + name
+	}
+	folder, isOurs := strings.CutPrefix(t.PkgPath(), modulePath+"/")
+	if !isOurs || strings.HasPrefix(folder, "httpapi") {
 		return name
 	}
-	pkg := path.Base(t.PkgPath())
+	pkg := path.Base(folder)
 	return strings.ToUpper(pkg[:1]) + pkg[1:] + name
 }

@@ -8,7 +8,17 @@ linter=$1
 shift
 work=build/lint
 mkdir -p $work
-git ls-tree -r --name-only $release | grep '\.go$' | sort >$work/old
+# A file of the first release stays exempt when it moves. Moves are followed from this commit on.
+since=6e1e58e4
+renames=(--find-renames=30% -l0 --diff-filter=R --name-status)
+{
+	git ls-tree -r --name-only $release
+	git log --reverse --topo-order --format= "${renames[@]}" $since..HEAD -- '*.go'
+	git diff "${renames[@]}" HEAD -- '*.go'
+} | awk -F'\t' '
+	NF == 1 && /\.go$/ { old[$1] }
+	NF == 3 && $2 in old { delete old[$2]; old[$3] }
+	END { for (file in old) print file }' | sort >$work/old
 git ls-files --cached --others --exclude-standard '*.go' ':!*/testdata/*' | sort | comm -23 - $work/old >$work/new
 if [ $# -eq 0 ]; then
 	mapfile -t packages < <(grep -Ev '^packaging/(container|terraform)/' $work/new | sed 's|^|./|; s|/[^/]*$||' | sort -u) # see packaging/lint.sh

@@ -96,14 +96,14 @@ const upgradedContainer = `
 	run --rm -v old:/data $image verify
 `
 
-// lastRelease returns the program of release 0.7.0. FUTAGO_RELEASE_BIN replaces the build.
+// lastRelease returns the program of release 0.8.0. FUTAGO_RELEASE_BIN replaces the build.
 func lastRelease(t *testing.T) string {
 	t.Helper()
 	program := filepath.Join(t.TempDir(), "futago")
 	shell(t, `[ -z "${FUTAGO_RELEASE_BIN:-}" ] || exec install "$FUTAGO_RELEASE_BIN" "$OUT"
 		# The upgrade test builds from this path, so Go's build cache applies.
-		source=${XDG_CACHE_HOME:-$HOME/.cache}/futago-22baa2c2
-		[ -d "$source" ] || { source=$OUT.source && mkdir "$source" && git archive 22baa2c2 | tar -x -C "$source"; }
+		source=${XDG_CACHE_HOME:-$HOME/.cache}/futago-6e1e58e4
+		[ -d "$source" ] || { source=$OUT.source && mkdir "$source" && git archive 6e1e58e4 | tar -x -C "$source"; }
 		CGO_ENABLED=0 go build -C "$source" -buildvcs=false -pgo=off -o "$OUT" ./cmd/futago`, "OUT="+program)
 	return program
 }

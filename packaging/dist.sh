@@ -97,6 +97,7 @@ for target in $targets; do
 			# The commands that manage a cluster's agents are only in the full program.
 			"$futago" help --man agent | awk '/^\.S[HS]/ { skip = /futago agent (list|show|remove|upgrade|packages|tokens)/ } !skip' | gzip -9n | put share/man/man1/futago.1.gz
 		fi
+		put "share/doc/$package/CHANGELOG.md" <CHANGELOG.md
 		notices "$package" linux "$target" | put "share/doc/$package/THIRD-PARTY-NOTICES"
 		for step in preinstall postinstall preremove postremove; do
 			sed "s/@PACKAGE@/$package/; s/@STEP@/$step/" packaging/package/scripts.sh >"$stage/$step"

@@ -46,6 +46,7 @@ const buildPackages = `
 	for package in futago futago-agent; do
 		files() { sed -n 's|^\.\?\(/usr/.*[^/]\)$|\1|p' | sort; }
 		diff <(dpkg-deb --fsys-tarfile ${package}_*.deb | tar -t | files) <(rpm -qlp $package-[0-9]*.rpm | grep -Evx "/usr/share/(doc/$package|futago|futago/agents)" | files)
+		dpkg-deb --fsys-tarfile ${package}_*.deb | tar -xO ./usr/share/doc/$package/CHANGELOG.md | grep -c '^### Action required'
 		dpkg-deb --fsys-tarfile ${package}_*.deb | tar -xO ./usr/share/doc/$package/THIRD-PARTY-NOTICES | grep -c '^==== Go go'
 		# The packages of both earlier releases are 0.1.0 and a time.
 		dpkg --compare-versions "$(dpkg-deb -f ${package}_*.deb Version)" gt 0.1.0+99991231235959

@@ -8,7 +8,7 @@ import (
 
 // Number is the version of the product. It only informs: the cluster version
 // decides which builds can read a log entry or a database.
-const Number = "0.8.0"
+const Number = "0.9.0"
 
 // Build is set by the linker to the source's revision.
 var Build = "dev"

@@ -65,21 +65,19 @@ func cliBreaks(before, after grammar) (breaks []string) {
 
 func TestCLI(t *testing.T) {
 	needScript(t)
+	var breaks []string
 	for _, name := range []string{"futago", "futago-agent"} {
-		t.Run(name, func(t *testing.T) {
-			now := loadGrammar(t, release.Root(t), name, mutation{})
-			release.Each(t, func(t *testing.T, r release.Release) {
-				derive := func(source string) []byte { return printGrammar(t, source, name, mutation{}) }
-				before := parseGrammar(t, recorded(t, r, name+".json", derive))
-				t.Logf("%d released commands", len(before))
-				wantCompatible(t, cliBreaks(before, now))
-			})
-		})
+		derive := func(source string) []byte { return printGrammar(t, source, name, mutation{}) }
+		before := parseGrammar(t, recorded(t, name+".json", derive))
+		t.Logf("%s has %d released commands", name, len(before))
+		breaks = append(breaks, cliBreaks(before, loadGrammar(t, release.Root(t), name, mutation{}))...)
 	}
+	wantOnlyDeliberate(t, cli, breaks)
 }
 
 func TestCLI_DetectsBreaks(t *testing.T) {
-	source := released(t)
+	needScript(t)
+	source := release.Root(t)
 	before := loadGrammar(t, source, "futago-agent", mutation{})
 	for _, m := range []mutation{
 		{"command removed", `cmd:""`, `kong:"-"`, "futago agent: removed"},

@@ -17,32 +17,31 @@ import (
 	"github.com/futago/futago/internal/test/tier"
 )
 
-// apidiff is the path of the apidiff program.
-var apidiff = os.Getenv("FUTAGO_APIDIFF")
-
+// needScript skips a test that needs the git history, unless make compat runs it.
 func needScript(t *testing.T) {
 	t.Helper()
-	if apidiff == "" {
+	if os.Getenv("FUTAGO_TEST_COMPAT") == "" {
 		tier.Elsewhere(t, "make compat")
 	}
 }
 
+// released returns the source of the last release.
 func released(t *testing.T) string {
 	t.Helper()
 	needScript(t)
-	return release.First.Source(t)
+	return release.Latest.Source(t)
 }
 
-// recorded returns what is derived from a release's source. That never changes and takes long
+// recorded returns what is derived from the last release's source. That never changes and takes long
 // to compile, so it is kept in testdata. A missing file is derived again.
-func recorded(t *testing.T, r release.Release, name string, derive func(source string) []byte) []byte {
+func recorded(t *testing.T, name string, derive func(source string) []byte) []byte {
 	t.Helper()
-	path := filepath.Join("testdata", r.Commit, name+".gz")
+	path := filepath.Join("testdata", release.Latest.Commit, name+".gz")
 	packed, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		var b bytes.Buffer
 		w := gzip.NewWriter(&b)
-		_, err = w.Write(derive(r.Source(t)))
+		_, err = w.Write(derive(released(t)))
 		err = errors.Join(err, w.Close())
 		packed = b.Bytes()
 		write(t, ".", path, b.String())
@@ -53,12 +52,6 @@ func recorded(t *testing.T, r release.Release, name string, derive func(source s
 	data, err := io.ReadAll(unpacked)
 	must(t, err)
 	return data
-}
-
-// eachRelease runs a subtest with the source of each release.
-func eachRelease(t *testing.T, test func(t *testing.T, source string)) {
-	needScript(t)
-	release.Each(t, func(t *testing.T, r release.Release) { test(t, r.Source(t)) })
 }
 
 // mutation is an edit that shows what a check detects.

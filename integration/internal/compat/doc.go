@@ -1,3 +1,3 @@
-// Package compat tests that the working tree keeps the exported Go names, the REST API
-// and the command line of the first release. Run it with integration/compat.sh.
+// Package compat tests that the working tree keeps the REST API and the command line
+// of the last release. Run it with make compat.
 package compat

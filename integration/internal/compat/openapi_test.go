@@ -73,7 +73,7 @@ func (v *mapValues) UnmarshalYAML(n *yaml.Node) error {
 	return n.Decode(&v.schema)
 }
 
-// apiDiff compares schemas by structure, because their names are not sent over the wire.
+// apiDiff compares two documents. The names of schemas count, because generated clients use them.
 type apiDiff struct {
 	before, after document
 	seen          map[comparison]bool // schemas may be recursive
@@ -97,6 +97,9 @@ func restBreaks(t *testing.T, before, after string) []string {
 				d.operation(at, was, now)
 			}
 		}
+	}
+	for name := range d.before.Components.Schemas {
+		d.want(d.after.Components.Schemas[name] != nil, "schema "+name, "removed")
 	}
 	return d.breaks
 }
@@ -184,9 +187,8 @@ func (d *apiDiff) schema(at string, was, now *schema, request bool) {
 const openAPIFile = "httpapi/testdata/openapi.yaml"
 
 func TestOpenAPI(t *testing.T) {
-	eachRelease(t, func(t *testing.T, source string) {
-		wantCompatible(t, restBreaks(t, read(t, source, openAPIFile), read(t, release.Root(t), openAPIFile)))
-	})
+	before := read(t, released(t), openAPIFile)
+	wantOnlyDeliberate(t, rest, restBreaks(t, before, read(t, release.Root(t), openAPIFile)))
 }
 
 func TestOpenAPI_DetectsBreaks(t *testing.T) {
@@ -206,7 +208,7 @@ func TestOpenAPI_DetectsBreaks(t *testing.T) {
 		{"type changed", "type: boolean", "type: string", "type changed"},
 		{"role changed", "role: viewer", "role: admin", "role is no longer viewer"},
 		{"field added", " heard_at:", " other: {type: string}\n        heard_at:", ""},
-		{"schema renamed", "AgentStatus", "Other", ""},
+		{"schema renamed", "AgentStatus", "Other", "schema AgentStatus: removed"},
 	} {
 		t.Run(m.name, func(t *testing.T) { m.check(t, restBreaks(t, before, m.apply(t, before))) })
 	}

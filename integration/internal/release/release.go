@@ -31,13 +31,14 @@ var (
 	Fifth   = Release{"be66d99d", "0.5.0", clusterversion.V5}
 	Sixth   = Release{"9c1f68a8", "0.6.0", clusterversion.V6}
 	Seventh = Release{"22baa2c2", "0.7.0", clusterversion.V7}
+	Eighth  = Release{"6e1e58e4", "0.8.0", clusterversion.V8}
 
-	Latest = Seventh
+	Latest = Eighth
 )
 
 // Each runs a subtest for each release, oldest first.
 func Each(t *testing.T, test func(*testing.T, Release)) {
-	for _, r := range []Release{First, Second, Third, Fourth, Fifth, Sixth, Seventh} {
+	for _, r := range []Release{First, Second, Third, Fourth, Fifth, Sixth, Seventh, Eighth} {
 		t.Run(r.Commit, func(t *testing.T) { test(t, r) })
 	}
 }

@@ -16,7 +16,7 @@ import (
 // that CONTRIBUTING.md describes.
 func withNewField(t *testing.T) string {
 	const file, start = "internal/alert/config.go", "type Silence struct {"
-	const field = "\nTicket string `json:\"ticket,omitzero\" since:\"8\" doc:\"A change ticket.\"`"
+	const field = "\nTicket string `json:\"ticket,omitzero\" since:\"9\" doc:\"A change ticket.\"`"
 	s := &site{t: t, dir: t.TempDir()}
 	source, err := os.ReadFile(filepath.Join(release.Root(t), file))
 	s.must(err)
@@ -45,13 +45,13 @@ func TestNewField(t *testing.T) {
 		s.must(s.healthy())
 		s.lead(leader, current)
 		_, err := s.try(current, "silence set gated.yaml --dir b")
-		s.wantFault(err, "needs cluster version 8, and manager a supports only version 7; upgrade manager a")
+		s.wantFault(err, "needs cluster version 9, and manager a supports only version 8; upgrade manager a")
 		s.run(current, "silence set plain.yaml --dir b")
 	}
 	if list := s.until("plain", old, "silences --dir a"); strings.Contains(list, "gated") {
 		t.Errorf("a refused silence is stored:\n%s", list)
 	}
-	s.wantVersion(clusterversion.V7)
+	s.wantVersion(clusterversion.V8)
 
 	s.restart("a", current)
 	s.await("b", raised)

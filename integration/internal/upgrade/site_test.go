@@ -27,6 +27,7 @@ api_listen = "%[2]s:7700"
 cluster_listen = "%[2]s:7701"
 min_free = "64MiB"
 timing = {heartbeat = "500ms"}
+runs = {keep = "87600h"}
 controller = {listen = "%[2]s:7704", user = ""}
 syslog = {udp = "%[2]s:5514", tcp = "", tls = ""}
 snmptrap = {udp = "%[2]s:5162"}
@@ -44,7 +45,12 @@ type site struct {
 
 func newSite(t *testing.T, bin string) *site {
 	t.Helper()
-	net := fmt.Sprintf("127.%d.%d.", 200+rand.IntN(50), rand.IntN(256))
+	return newSiteAt(t, bin, fmt.Sprintf("127.%d.%d.", 200+rand.IntN(50), rand.IntN(256)))
+}
+
+// newSiteAt returns a site whose addresses begin with net.
+func newSiteAt(t *testing.T, bin, net string) *site {
+	t.Helper()
 	s := &site{t: t, dir: t.TempDir(), hosts: map[string]string{"a": net + "1", "b": net + "2"}, procs: map[string]*exec.Cmd{}}
 	t.Cleanup(s.close)
 	for m, host := range s.hosts {

@@ -12,7 +12,7 @@ import (
 
 // Sites' monitors are compared with these files, so a change would count as their own edit.
 func TestReleasedVersionsNeverChange(t *testing.T) {
-	for version, want := range map[string]string{"1": "eccba473c430e450", "2": "58fa65cb6761308b"} {
+	for version, want := range map[string]string{"1": "eccba473c430e450", "2": "58fa65cb6761308b", "3": "ee50f8b6491057ff"} {
 		text, err := shippedFiles.ReadFile("shipped/" + version + ".yaml")
 		if got := fmt.Sprintf("%.8x", sha256.Sum256(text)); err != nil || got != want {
 			t.Errorf("version %s has the hash %s (%v); put the changed template into the file of the next version", version, got, err)

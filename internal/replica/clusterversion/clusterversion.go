@@ -27,10 +27,12 @@ const (
 	V6 Version = 6
 	// V7 is release 0.7.0, commit 22baa2c2.
 	V7 Version = 7
-	// V8 is release 0.8.0.
+	// V8 is release 0.8.0, commit 6e1e58e4.
 	V8 Version = 8
+	// V9 is release 0.9.0.
+	V9 Version = 9
 	// Supported is the highest version that this build can apply.
-	Supported = V8
+	Supported = V9
 )
 
 // StateName is the database's state row that holds the version.

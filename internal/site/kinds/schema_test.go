@@ -22,8 +22,8 @@ import (
 
 // The last release: its cluster version, and the fields and enumerated values of its kinds.
 const (
-	released       = clusterversion.V7
-	releasedSchema = "testdata/schema-7.txt"
+	released       = clusterversion.V8
+	releasedSchema = "testdata/schema-8.txt"
 )
 
 var release = flag.Bool("release", false, "write the schema of this build as the released one")
