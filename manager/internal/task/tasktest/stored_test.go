@@ -43,6 +43,7 @@ func TestSimStoredClusterUpgradesWhole(t *testing.T) {
 	t.Run("0.5.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV5, clusterversion.V5) })
 	t.Run("0.6.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV6, clusterversion.V6) })
 	t.Run("0.7.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV7, clusterversion.V7) })
+	t.Run("0.8.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV8, clusterversion.V8) })
 }
 
 func upgradeWhole(t *testing.T, stored replicatest.Stored, version clusterversion.Version) {

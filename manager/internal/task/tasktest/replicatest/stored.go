@@ -21,7 +21,7 @@ var databases embed.FS
 //   - the group "broken", whose start has failed, and the group "sick", whose monitor db has failed;
 //   - the open alerts of all these.
 //
-// To write that of the latest release, run go test ./integration/internal/upgrade -run StoreCluster -store-cluster build.
+// CONTRIBUTING.md says how to write that of the latest release.
 type Stored string
 
 const (
@@ -64,6 +64,9 @@ const (
 	//     The monitor switch-ports and the rule standard-link each have an alert for that port;
 	//   - an open session of unit dump (a, ask, c), in which a found FILE=shop.sql, and ask waits for its approval.
 	StoredV7 Stored = "0.7.0"
+	// StoredV8 is at cluster version 8. It has all that, but the template nginx has left the site's scope alone.
+	// It also has a use of the template shop on db1 with the name "second" and port=12.
+	StoredV8 Stored = "0.8.0"
 )
 
 // CallSecret returns the last part of the call URL, of which the database has only a hash.
