@@ -1,11 +1,13 @@
 package manager_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -18,6 +20,7 @@ import (
 	"github.com/futago/futago/agent"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 const promAPI = "/prometheus/api/v1"
@@ -144,7 +147,7 @@ template(name="line" type="string" string="%%hostname%% %%app-name%% %%msgid%% %
 action(type="omfile" file="%s/received" template="line")`
 
 // refuseRequest waits for a request to a port of this host, and answers it with 503.
-func refuseRequest(t *testing.T, port int) {
+func refuseRequest(t *testing.T, port uint16) {
 	t.Helper()
 	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", fmt.Sprint("127.0.0.1:", port))
 	if err != nil {

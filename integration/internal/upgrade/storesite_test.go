@@ -154,7 +154,7 @@ func (s *storing) runJobs() {
 func (s *storing) runDays() { s.do("jobs run daily --day 2026-12-01..2026-12-03 --wait") }
 
 func (s *storing) runGroups() {
-	s.env = append(s.env, "PATH=/usr/bin:/bin")           // without modprobe, so that the mirror loads no kernel module
+	s.env = append(s.env, "PATH=/usr/bin:/bin")               // without modprobe, so that the mirror loads no kernel module
 	runDir, err := os.MkdirTemp("/dev/shm", "futago-groups-") //nolint:usetesting // it must be in memory
 	s.must(err)
 	s.t.Cleanup(func() { _ = os.RemoveAll(runDir) })
