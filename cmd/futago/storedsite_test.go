@@ -56,10 +56,12 @@ func (s *oldSite) open() {
 		c := s.client(member)
 		// The release has applied most of a's log, and this build nearly all of b's.
 		s.awaitStatus(c, func(st futago.ClusterStatus) bool {
-			return st.Redundancy == futago.RedundancyFull && st.Equality.State == "equal"
+			// Each of these needs the witness. No service runs the site's groups, which may cost it FULL.
+			survivesFault := st.Redundancy == futago.RedundancyFull || st.Redundancy == futago.RedundancySurvivesOne
+			return survivesFault && st.Equality.State == "equal"
 		})
 		s.await(func() error { return errors.Join(s.hasSpooledLines(c), s.hasUnreportedResult(c)) })
-		s.await(func() error { return s.showsAll(c) })
+		s.await(func() error { return s.showsAll(c, storedsite.Started) })
 	}
 	for _, stop := range stops {
 		stop()
@@ -73,11 +75,11 @@ func (s *oldSite) restore() {
 	s.start("restored", "controller --config a.toml")
 	c := s.client("a")
 	s.awaitStatus(c, func(st futago.ClusterStatus) bool { return st.Leader != "" })
-	s.await(func() error { return s.showsAll(c) })
+	s.await(func() error { return s.showsAll(c, storedsite.Restored) })
 }
 
 // showsAll reports what the release showed, and a manager now does not.
-func (s *oldSite) showsAll(c *client.Client) error {
+func (s *oldSite) showsAll(c *client.Client, changes storedsite.Changes) error {
 	var missing []error
 	for request, then := range s.Shown {
 		u, err := url.Parse(request)
@@ -86,7 +88,7 @@ func (s *oldSite) showsAll(c *client.Client) error {
 		if err := c.Get(s.t.Context(), u.Path, u.Query(), &now); err != nil {
 			return fmt.Errorf("%s: %w", request, err)
 		}
-		missing = append(missing, storedsite.Compare(u.Path, then, now))
+		missing = append(missing, changes.Compare(request, then, now))
 	}
 	return errors.Join(missing...)
 }

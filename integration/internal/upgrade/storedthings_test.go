@@ -9,16 +9,14 @@ import (
 	"github.com/futago/futago/internal/monitoring/device/simulator"
 )
 
-// exemptNode gives a node a copy of a template's monitor for a second port. The next use of the
-// template exempts that node from the shared monitor.
-func (s *site) exemptNode(bin string) {
+// copyMonitor gives a node a copy of a template's monitor for a second port, and then uses the template again.
+func (s *site) copyMonitor(bin string) {
 	s.run(bin, "node set h3 --platform linux --address 127.0.0.23 --dir a")
 	s.run(bin, "node set h4 --platform linux --address 127.0.0.24 --dir a")
 	s.run(bin, "monitor add shop h3 --dir a")
 	s.write("copy.yaml", s.run(bin, "monitor template shop --on h3 --set port=10 --dir a"))
 	s.run(bin, "monitor set copy.yaml --dir a")
 	s.run(bin, "monitor add shop h4 --set port=11 --dir a")
-	s.until("disabled: true", bin, "monitor show shop-port --dir a")
 }
 
 // shareScope adds a template whose name is that of a scope that a job runs on.

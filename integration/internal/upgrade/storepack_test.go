@@ -85,7 +85,7 @@ func (s *storing) shown() map[string]json.RawMessage {
 	}
 	lists := []string{
 		"nodes", "scopes", "calendars", "jobs", "triggers", "groups", "users", "tokens", "agents", "settings/intake", "settings/registration",
-		"events?limit=1000", "audit?limit=1000", "runs", "sessions", "work", "template-uses",
+		"events?limit=1000", "audit?limit=1000", "runs", "sessions", "work", "template-uses?node=db1",
 	}
 	for _, kind := range kinds.All {
 		lists = append(lists, kind.Describe().Plural)

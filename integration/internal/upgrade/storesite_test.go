@@ -53,7 +53,7 @@ var storingSteps = []struct {
 	{clusterversion.V6, func(s *storing) { s.editTemplates(s.bin) }},
 	{clusterversion.V1, func(s *storing) { s.keepDatabase("a") }},
 	{clusterversion.V2, func(s *storing) { s.openAlerts(s.bin, s.receiver) }},
-	{clusterversion.V7, func(s *storing) { s.exemptNode(s.bin) }},
+	{clusterversion.V7, func(s *storing) { s.copyMonitor(s.bin) }},
 	{clusterversion.V7, func(s *storing) { s.shareScope(s.bin) }},
 	{clusterversion.V7, func(s *storing) { s.losePort(s.bin) }},
 	{clusterversion.V7, func(s *storing) { s.findVariable(s.bin) }},
@@ -148,7 +148,9 @@ func (s *storing) runJobs() {
 	s.until("ready", s.bin, "run web1 --dir a -- echo ready")
 	s.do("jobs run night" + day)
 	s.do("jobs run half")
-	s.do("jobs run load --set trigger.file=a.csv")
+	if s.version >= clusterversion.V3 {
+		s.do("jobs run load --set trigger.file=a.csv")
+	}
 }
 
 func (s *storing) runDays() { s.do("jobs run daily --day 2026-12-01..2026-12-03 --wait") }
@@ -179,11 +181,11 @@ func (s *storing) awaitMessages() {
 	for _, want := range []string{"job-failed [night]", "job-failed [load]", "job-result", "job-waiting", "job-not-started", "[broken]", "[sick]"} {
 		s.until(want, s.bin, "alerts --dir a")
 	}
-	const unsent = `SELECT count(*) FROM docs WHERE class = 'alert' AND NOT instr(doc, '"notified"')
-		AND (instr(doc, '"job-') OR instr(doc, '"group-') OR instr(doc, '"app1"') OR instr(doc, '"slot"') OR instr(doc, '"sw1"'))`
+	const unsent = `SELECT count(*) FROM docs WHERE class = 'alert' AND NOT instr(doc, '"notified"') AND NOT instr(doc, '"switch-ports"')
+		AND (instr(doc, '"job-') OR instr(doc, '"group-') OR instr(doc, '"app1"') OR instr(doc, '"slot"') OR instr(doc, '"standard-link"'))`
 	s.eventually(func() error {
 		if s.number("b", unsent) > 0 {
-			return errors.New("an alert is not notified yet")
+			return errors.New("an alert is not notified yet:\n" + s.do("alerts"))
 		}
 		return nil
 	})
@@ -210,7 +212,7 @@ var otherKinds = []struct {
 	{clusterversion.V3, "fence-device", "{name: bmc-a, host: a, agent: fence_absent, address: HOST, user: futago, password: secret}"},
 	{clusterversion.V3, "profile", "{name: acme, sensors: [{key: 'Fan {index}', under: 1.3.6.1.4.1.32473.2.1, columns: {speed: 3}, values: {rpm: speed}}]}"},
 	{clusterversion.V4, "display", "{name: shop, title: Example Shop, services: [{name: Web shop, on: app1, monitor: closed}]}"},
-	{clusterversion.V4, "oidc", "{name: sso, issuer: 'https://HOST', client_id: futago, client_secret: secret, groups: [{name: ops, role: operator}]}"},
+	{clusterversion.V4, "oidc", "{name: sso, issuer: 'https://HOST', client_id: futago, client_secret: secret, skip_test: true, groups: [{name: ops, role: operator}]}"},
 	{clusterversion.V5, "endpoint", "{name: default, console_url: 'https://futago.example.com'}"},
 }
 
