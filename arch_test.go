@@ -82,7 +82,7 @@ var owners = map[string][]string{
 // exceptions within a denied prefix.
 var exceptions = map[string][]string{
 	module + "/httpapi":    {module + "/raftfsm/command"},
-	module + "/probes/...": {module, module + "/probes/network", module + "/internal/private", module + "/internal/host/legacytls", module + "/internal/host/filesystem", module + "/internal/text/webpage", module + "/internal/text/charset", module + "/internal/monitoring/device/snmpagent", module + "/internal/monitoring/checks/sqlquery"},
+	module + "/probes/...": {module, module + "/probes/network", module + "/internal/host/legacytls", module + "/internal/host/filesystem", module + "/internal/text/webpage", module + "/internal/text/charset", module + "/internal/monitoring/device/snmpagent", module + "/internal/monitoring/checks/sqlquery"},
 }
 
 type goPackage struct {
@@ -147,7 +147,7 @@ func TestArchitecture(t *testing.T) {
 // subjects are the entries of internal/. Each may import only those after it.
 var subjects = []string{
 	"site", "access", "monitoring", "alert", "trap", "failover", "metric", "run", "job",
-	"resource", "replica", "fact", "text", "host", "test", "limits", "private",
+	"resource", "replica", "fact", "text", "host", "test", "limits",
 }
 
 // subjectOf returns the entry of internal/ that holds a package.

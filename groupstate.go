@@ -408,7 +408,7 @@ type GroupStatus struct {
 	// Problem says in a sentence why it does not run though it is wanted, or what is wrong.
 	Problem     string `json:"problem,omitempty"`
 	ProblemFact *Fact  `json:"problem_fact,omitzero"`
-	// Need says in a sentence what a person must do about the group; see [GroupStatus.Needs].
+	// Need says in a sentence what a person must do about the group, "" for nothing.
 	Need     string `json:"need,omitempty"`
 	NeedFact *Fact  `json:"need_fact,omitzero"`
 
@@ -502,47 +502,6 @@ func (g *GroupStatus) There() (on GroupOnHostStatus, heard bool) {
 		return on, false
 	}
 	return g.On[i], true
-}
-
-// Needs says in a sentence what a person must do about the group, "" for nothing.
-func (g *GroupStatus) Needs() string {
-	if g.NeedFact != nil || g.ProblemFact != nil {
-		return g.Need
-	}
-	return g.legacyNeeds()
-}
-
-// legacyNeeds works out the need in the status of a manager that sends no facts.
-func (g *GroupStatus) legacyNeeds() string {
-	why := g.Problem
-	if on, _ := g.There(); why == "" && g.Whole() == GroupBroken {
-		if why = on.Problem; on.Monitor != "" {
-			why = fmt.Sprintf("monitor %s failed: %s", on.Monitor, why)
-		}
-	}
-	if n := len(g.State.Failed); why == "" && n > 0 && g.State.Failed[n-1].Grant == g.State.Grant {
-		why = g.State.Failed[n-1].Why
-	}
-	if why == "" {
-		why = g.State.Why
-	}
-	switch phase := g.Whole(); {
-	case g.State.Awaits:
-		return fmt.Sprintf("group %s is stopped and waits for an operator: %s; see futago groups why %[1]s, then futago groups start %[1]s", g.Name, why)
-	case phase == GroupWaiting:
-		return fmt.Sprintf("group %s is not running on any host: %s; see futago groups why %[1]s", g.Name, why)
-	case phase == GroupBroken:
-		return fmt.Sprintf("group %s has failed on host %s: %s; see futago groups why %[1]s", g.Name, g.State.Host, why)
-	case g.State.Wanted && !g.State.Leaving && strings.HasPrefix(g.Problem, "host "+string(g.State.Host)+" is silent"),
-		g.State.Wanted && strings.Contains(g.Problem, "has still not been fenced"):
-		return fmt.Sprintf("group %s has lost its host: %s; see futago groups why %[1]s", g.Name, why)
-	}
-	for _, on := range g.On {
-		if on.Stray != "" {
-			return fmt.Sprintf("host %s runs, or will run, a part of group %s outside its control: %s", on.Host, g.Name, on.Stray)
-		}
-	}
-	return ""
 }
 
 // GroupPlace is where a group is, in short.

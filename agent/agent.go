@@ -23,7 +23,6 @@ import (
 	"github.com/futago/futago/agent/uplink"
 	"github.com/futago/futago/agent/watch"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/capability"
 	"github.com/futago/futago/internal/run/evidence"
 	"github.com/futago/futago/quiet"
@@ -81,7 +80,7 @@ func serve(ctx context.Context, o Options, j *journal.Journal) (err error) {
 	}
 	defer a.up.Close()
 	a.status = newStatus(rand.Text(), a.id.Name())
-	a.status.ID, a.status.DenyUpgrade = a.id.ID(private.Key{}), o.Config.Runs.DenyUpgrade
+	a.status.ID, a.status.DenyUpgrade = a.id.ID(), o.Config.Runs.DenyUpgrade
 	if a.awake, err = listenAwake(o.Config); err != nil {
 		// Orders only come later without it.
 		a.log.Warn("cannot listen for wake-up datagrams; orders wait for the next poll", "err", err)
@@ -98,7 +97,7 @@ func serve(ctx context.Context, o Options, j *journal.Journal) (err error) {
 		Journal: j, Dir: o.Config.DataDir, Managers: a.tell, Shim: limits.Guard(o.Shim), Instance: a.status.Instance,
 		Most: o.Config.Runs.Most, KeepTail: int64(o.Config.Runs.KeepTail), KeepFiles: int64(o.Config.Runs.KeepFiles), Logger: o.Logger,
 		Precondition: func(node futago.FacilityID, order *futago.RunOrder) error {
-			return a.files.CheckFile(private.Key{}, node, order)
+			return a.files.CheckFile(node, order)
 		},
 	})
 	if err != nil {

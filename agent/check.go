@@ -17,7 +17,6 @@ import (
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/uplink"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/private"
 )
 
 // checkTimeout bounds each step of a check.
@@ -31,7 +30,7 @@ type Step struct {
 }
 
 // Note reports whether a step that has not failed needs the reader's attention.
-func (s Step) Note(private.Key) bool { return s.note }
+func (s Step) Note() bool { return s.note }
 
 // Check walks the agent's way to its orders, manager by manager, and reports each step. The
 // error is the first one that keeps the agent from its work; that one manager of several
@@ -67,7 +66,7 @@ func Check(ctx context.Context, c config.Agent, report func(Step)) error {
 		k.stale = before.PolledAt
 	}
 	s, running, _ := ReadStatus(c.DataDir) // one that cannot be read does not run
-	running = running || journal.InUse(private.Key{}, c.DataDir)
+	running = running || journal.InUse(c.DataDir)
 	k.running(ctx, &s, running)
 	k.awake(ctx, s, running)
 	return k.failed
@@ -264,7 +263,7 @@ func (k *check) running(ctx context.Context, s *Status, running bool) {
 // trouble says why the running agent gets no orders, "" if it does.
 func (k *check) trouble(s *Status) string {
 	switch {
-	case s.ID != "" && s.ID != k.id.ID(private.Key{}):
+	case s.ID != "" && s.ID != k.id.ID():
 		return "with the identity of an earlier enrolment"
 	case s.Error != "":
 		return "its polls fail: " + s.Error

@@ -7,16 +7,15 @@ import (
 	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/agent/uplink"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/private"
 )
 
 // Connect returns the agent's identity and an uplink, for another service of its host.
-func Connect(_ private.Key, c config.Agent) (*identity.Identity, *uplink.Uplink, error) {
+func Connect(c config.Agent) (*identity.Identity, *uplink.Uplink, error) {
 	return connect(c)
 }
 
 // Nodes asks the leader which nodes the agent serves. It fails if there is none.
-func Nodes(ctx context.Context, _ private.Key, c config.Agent) ([]futago.FacilityID, error) {
+func Nodes(ctx context.Context, c config.Agent) ([]futago.FacilityID, error) {
 	_, up, err := connect(c)
 	if err != nil {
 		return nil, err

@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/failover/unitgraph"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 )
 
 // trial asks which nodes the agent would serve, without taking orders.
@@ -53,7 +52,7 @@ func hostShutdown(ctx context.Context) monitoring.Shutdown {
 }
 
 // Problem returns what the leader finds wrong with the agent's nodes, if it replies promptly.
-func Problem(ctx context.Context, _ private.Key, c config.Agent) string {
+func Problem(ctx context.Context, c config.Agent) string {
 	_, up, err := connect(c)
 	if err != nil {
 		return ""

@@ -6,7 +6,6 @@ import (
 	"github.com/futago/futago/agent/uplink"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
-	"github.com/futago/futago/internal/private"
 )
 
 // reporter sends the starts and ends of runs. The agent postpones its next poll for them, so a manager that
@@ -16,9 +15,13 @@ type reporter struct {
 	unseen chan struct{} // unbuffered: each refusal wakes one current waiter
 }
 
-// Send is [uplink.Uplink.Send].
+// Send is [uplink.Uplink.Send], and notes the outcome of each attempt.
 func (r reporter) Send(ctx context.Context, path string, in, out any) error {
-	return r.up.SendNoting(ctx, private.Key{}, path, in, out, r.note)
+	return r.up.Repeat(ctx, func() error {
+		err := r.up.Try(ctx, path, in, out, 0)
+		r.note(err)
+		return err
+	}, uplink.Passing)
 }
 
 // Put is [uplink.Uplink.Put].
@@ -29,7 +32,7 @@ func (r reporter) Put(ctx context.Context, path string, data []byte, again func(
 // note looks for the refusals that the next poll must not wait out: the manager does not know this agent,
 // as after a re-election, or it postpones a start.
 func (r reporter) note(err error) {
-	if fact.Is(fact.InError(err), finding.PollFirst) || uplink.StartWaits(private.Key{}, err) {
+	if fact.Is(fact.InError(err), finding.PollFirst) || uplink.StartWaits(err) {
 		select {
 		case r.unseen <- struct{}{}:
 		default:

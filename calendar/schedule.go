@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
-	"github.com/futago/futago/internal/private"
 )
 
 // Schedule is ready to be asked, also by several goroutines at once. [NewSchedule] makes it.
@@ -70,7 +69,7 @@ func NewSchedule(given futago.Schedule, calendars map[string]*Calendar) (*Schedu
 }
 
 // Zone returns the time zone of its due times.
-func (s *Schedule) Zone(private.Key) *time.Location { return s.zone }
+func (s *Schedule) Zone() *time.Location { return s.zone }
 
 func (s *Schedule) parseCron(text string) error {
 	if text == "@reboot" {

@@ -7,14 +7,13 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 type strongKey struct{}
 
 // WithStrongReads returns a context in which [Client.Get] sees every change that was confirmed before.
 // It is for a command that decides from its reads what to write.
-func WithStrongReads(ctx context.Context, _ private.Key) context.Context {
+func WithStrongReads(ctx context.Context) context.Context {
 	return context.WithValue(ctx, strongKey{}, true)
 }
 

@@ -6,11 +6,10 @@ import (
 	"sync/atomic"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // CutOff reports whether the client lost the managers after a change succeeded.
-func (c *Client) CutOff(private.Key) bool { return c.cutOff.Load() }
+func (c *Client) CutOff() bool { return c.cutOff.Load() }
 
 // outcome counts the attempts at one change that were sent and not answered.
 type outcome struct{ unanswered atomic.Int32 }

@@ -4,27 +4,25 @@ import (
 	"context"
 	"net/http"
 	"strconv"
-
-	"github.com/futago/futago/internal/private"
 )
 
 type revisionKey struct{}
 
 // WithRevision returns a context in which a change succeeds only if the object is still
 // as the last read in that context returned it. It is not for concurrent use.
-func WithRevision(ctx context.Context, _ private.Key) context.Context {
+func WithRevision(ctx context.Context) context.Context {
 	return context.WithValue(ctx, revisionKey{}, new(string))
 }
 
 // WithMatch returns a context in which a change succeeds only if its object has this revision.
-func WithMatch(ctx context.Context, _ private.Key, revision string) context.Context {
+func WithMatch(ctx context.Context, revision string) context.Context {
 	return context.WithValue(ctx, revisionKey{}, new(strconv.Quote(revision)))
 }
 
 type absenceKey struct{}
 
 // WithAbsence returns a context in which a change succeeds only if its object does not exist.
-func WithAbsence(ctx context.Context, _ private.Key) context.Context {
+func WithAbsence(ctx context.Context) context.Context {
 	return context.WithValue(ctx, absenceKey{}, true)
 }
 

@@ -18,7 +18,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // AgentCA signs the tokens and the certificates of agents. It is not the members' CA, so
@@ -87,7 +86,7 @@ func (c *AgentCA) Pool() *x509.CertPool {
 }
 
 // PublicKey returns the Ed25519 key with which the nodes of a pair verify each other's certificates.
-func (c *AgentCA) PublicKey(private.Key) []byte { return c.key[ed25519.SeedSize:] }
+func (c *AgentCA) PublicKey() []byte { return c.key[ed25519.SeedSize:] }
 
 // Grant signs what a token allows, for [AgentCA.Granted].
 func (c *AgentCA) Grant(t futago.AgentToken) (string, error) {

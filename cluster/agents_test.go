@@ -115,7 +115,9 @@ func TestAgentCA_Impostor(t *testing.T) {
 		_ = ln.Close()
 		<-done
 	}()
-	for name, config := range map[string]*tls.Config{"with a token": enrol.PinnedTLS(d.Keys().Pin()), "with the CA": d.Keys().ClientTLS()} {
+	trustsCA := &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: x509.NewCertPool()}
+	trustsCA.RootCAs.AppendCertsFromPEM(d.Keys().CACertPEM())
+	for name, config := range map[string]*tls.Config{"with a token": enrol.PinnedTLS(d.Keys().Pin()), "with the CA": trustsCA} {
 		c, err := (&tls.Dialer{Config: config}).DialContext(t.Context(), "tcp", ln.Addr().String())
 		if err == nil {
 			_ = c.Close()

@@ -5,13 +5,11 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // ServerCertificate issues a certificate for DNS names. It names no member, so the member
 // link does not accept it.
-func (k *Keys) ServerCertificate(_ private.Key, dnsNames []string) (tls.Certificate, error) {
+func (k *Keys) ServerCertificate(dnsNames []string) (tls.Certificate, error) {
 	der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{
 		SerialNumber: serial(), Subject: pkix.Name{CommonName: k.leaf.Subject.CommonName}, DNSNames: dnsNames,
 		NotBefore: k.leaf.NotBefore, NotAfter: k.leaf.NotAfter,

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/single"
-	"github.com/futago/futago/internal/private"
 )
 
 // inheritance is what a joining member takes over from the configuration of its token's issuer.
@@ -20,7 +19,7 @@ type inheritance struct {
 }
 
 // Bequeath puts the timing and the floating addresses into join tokens. Call it before Issue.
-func (a *Admission) Bequeath(_ private.Key, c *config.Config) {
+func (a *Admission) Bequeath(c *config.Config) {
 	a.inheritance = &inheritance{Timing: c.Timing, Floating: c.Floating.Addresses}
 	if c.Floating.Take != "" {
 		a.inheritance.Routed = new(c.Floating)
@@ -28,7 +27,7 @@ func (a *Admission) Bequeath(_ private.Key, c *config.Config) {
 }
 
 // Inherit returns a configuration with the settings in a join token. One from before 0.5.0 has none.
-func Inherit(_ private.Key, token string, c config.Config) (config.Config, error) {
+func Inherit(token string, c config.Config) (config.Config, error) {
 	t, err := parseJoinToken(token)
 	if err != nil || t.Inheritance == nil {
 		return c, err
@@ -48,13 +47,13 @@ func Inherit(_ private.Key, token string, c config.Config) (config.Config, error
 }
 
 // JoinTarget returns the member that a join token admits, and the pin of its cluster's CA.
-func JoinTarget(_ private.Key, token string) (_ futago.MemberID, pin string, _ error) {
+func JoinTarget(token string) (_ futago.MemberID, pin string, _ error) {
 	t, err := parseJoinToken(token)
 	return t.Member, t.Pin, err
 }
 
 // WhileAlone calls f if no second manager has been admitted, and admits none meanwhile.
-func (a *Admission) WhileAlone(_ private.Key, f func() error) (alone bool, _ error) {
+func (a *Admission) WhileAlone(f func() error) (alone bool, _ error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	n := a.dir.Node()

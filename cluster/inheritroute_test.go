@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/private"
 )
 
 func TestJoinInheritsARoutedAddress(t *testing.T) {
@@ -15,12 +14,12 @@ func TestJoinInheritsARoutedAddress(t *testing.T) {
 		Addresses: []netip.Prefix{netip.MustParsePrefix("172.31.0.10/32")}, Interface: "eth0", Take: "/bin/take", Release: "/bin/true", Check: "/bin/check",
 	}
 	var a Admission
-	a.Bequeath(private.Key{}, &first)
+	a.Bequeath(&first)
 	token, err := joinToken{API: "a:7700", Pin: "pin", Secret: "secret", Member: "b", Inheritance: a.inheritance}.encode()
 	if err != nil {
 		t.Fatal(err)
 	}
-	second, err := Inherit(private.Key{}, token, config.Default())
+	second, err := Inherit(token, config.Default())
 	if err != nil || !reflect.DeepEqual(second.Floating, first.Floating) {
 		t.Errorf("got %+v and %v, want %+v", second.Floating, err, first.Floating)
 	}

@@ -204,11 +204,6 @@ func (k *Keys) ServerTLS(protos ...string) *tls.Config {
 	return &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{k.cert}, NextProtos: protos}
 }
 
-// ClientTLS trusts this cluster's CA alone.
-func (k *Keys) ClientTLS() *tls.Config {
-	return &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: k.pool()}
-}
-
 func (k *Keys) pool() *x509.CertPool {
 	p := x509.NewCertPool()
 	p.AddCert(k.caCert)

@@ -2,8 +2,6 @@ package cluster
 
 import (
 	"errors"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // otherClusterError marks the refusal of another cluster's certificate.
@@ -12,4 +10,4 @@ type otherClusterError struct{ error }
 func (e otherClusterError) Unwrap() error { return e.error }
 
 // IsOtherCluster reports whether a connection has failed because the peer belongs to another cluster.
-func IsOtherCluster(_ private.Key, err error) bool { return errors.As(err, new(otherClusterError)) }
+func IsOtherCluster(err error) bool { return errors.As(err, new(otherClusterError)) }

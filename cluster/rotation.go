@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/keyring"
 )
 
@@ -15,7 +14,7 @@ import (
 const ringFile = "rotated.keys"
 
 // Ring returns the rotated keys.
-func (k *Keys) Ring(private.Key) *keyring.Ring { return &k.ring }
+func (k *Keys) Ring() *keyring.Ring { return &k.ring }
 
 func (k *Keys) currentKey() []byte {
 	if _, key := k.ring.Current(); key != nil {
@@ -28,7 +27,7 @@ func (k *Keys) currentKey() []byte {
 func (k *Keys) sealLocal(plain string) (futago.Secret, error) { return sealWith(k.sealKey[:], plain) }
 
 // Reseal moves a secret to the current key. It returns s if that key sealed it, or none opens it.
-func (k *Keys) Reseal(_ private.Key, s futago.Secret) (futago.Secret, error) {
+func (k *Keys) Reseal(s futago.Secret) (futago.Secret, error) {
 	if _, err := openWith(s, k.currentKey()); err != nil {
 		if plain, err := k.Open(s); err == nil {
 			return k.Seal(plain)

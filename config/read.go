@@ -1,11 +1,7 @@
 package config
 
-import (
-	"github.com/futago/futago/internal/private"
-)
-
 // ReadInto decodes another of Futago's TOML files with the errors of [Load]. writer and reader are
 // the commands that create it and that describe its keys.
-func ReadInto[T any](_ private.Key, path string, settings *T, writer, reader string) error {
+func ReadInto[T any](path string, settings *T, writer, reader string) error {
 	return read(path, settings, writer, reader)
 }

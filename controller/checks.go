@@ -18,7 +18,6 @@ import (
 	"github.com/futago/futago/health"
 	"github.com/futago/futago/internal/failover/selfcheck"
 	"github.com/futago/futago/internal/host/beat"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/clock"
 	"github.com/futago/futago/probes/disk"
 	"github.com/futago/futago/probes/link"
@@ -40,7 +39,7 @@ const (
 func (c *Controller) checks() []health.Check {
 	h, dir := c.cfg.Health, c.cfg.DataDir
 	list := []health.Check{
-		check(checkDisk, h.Disk, unlessSlow(disk.InPlace(private.Key{}, dir).Look, h.Disk)),
+		check(checkDisk, h.Disk, unlessSlow(disk.InPlace(dir).Look, h.Disk)),
 		check(checkSpace, h.Space, space.Probe{Dir: dir, MinFree: uint64(c.cfg.MinFree)}.Look),
 		check(checkClock, h.Clock, (&clock.Probe{}).Look),
 	}

@@ -17,7 +17,6 @@ import (
 	"github.com/futago/futago/controller/peer"
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/internal/host/runstate"
-	"github.com/futago/futago/internal/private"
 )
 
 // StartFunc starts a manager process that holds the given end of the control link.
@@ -387,7 +386,7 @@ func (c *Controller) listenTo(ctx context.Context, p Process, conn *control.Conn
 		case m.Pulse != nil:
 			first := c.manager.beat(*m.Pulse)
 			if ctx.Err() == nil { // one that is asked to exit has its own limit
-				late.Reset(m.Pulse.Next(private.Key{}, c.node.Member, latePulse(c.timers)))
+				late.Reset(m.Pulse.Next(c.node.Member, latePulse(c.timers)))
 				c.supervise(p)
 			}
 			if c.reign != nil {

@@ -41,7 +41,6 @@ import (
 	"github.com/futago/futago/internal/failover/reset"
 	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/host/dial"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/rulesoff"
 )
 
@@ -142,7 +141,7 @@ func New(ctx context.Context, o Options) (_ *Controller, err error) {
 	c.readSettings()
 	c.reportReset()
 	c.members = link.NewDialer(c.node.ClusterID, c.dir.Keys(), clusterAddresses(c.node))
-	c.members.UseBook(private.Key{}, c.book)
+	c.members.UseBook(c.book)
 	c.members.SetFurther(c.node.Member.Peer(), c.cfg.Controller.PeerHosts())
 	c.traps = newSender(c.members, c.timers, c.node.Member, func() { c.intake.Kick() })
 	c.closers = append(c.closers, c.traps.Close)
@@ -248,7 +247,7 @@ func (c *Controller) listen(ctx context.Context) (err error) {
 		return futago.Errorf(futago.CodeUnavailable, "cannot listen on controller.listen = %s", addr).
 			WithAction("see what else holds the port with ss -ltnp").Wrap(err)
 	}
-	c.link.UseBook(private.Key{}, c.book)
+	c.link.UseBook(c.book)
 	return nil
 }
 

@@ -11,12 +11,11 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/health"
 	"github.com/futago/futago/internal/failover/selfcheck"
-	"github.com/futago/futago/internal/private"
 )
 
 // OutsideCheck returns a controller's check of the network for the node of a pair, which has no controller.
 // Without targets, it checks the gateway of an interface that leads to the peer. dir keeps what has answered.
-func OutsideCheck(_ private.Key, h config.HealthConfig, dir string, peer func() []netip.Addr) health.Check {
+func OutsideCheck(h config.HealthConfig, dir string, peer func() []netip.Addr) health.Check {
 	answered := openAnsweredPings(filepath.Join(dir, answeredPingsFile))
 	newTarget := func(a netip.Addr) *outsideTarget {
 		return &outsideTarget{address: a, ping: newPinger(a), answered: answered, suspected: func() time.Time { return time.Time{} }}
@@ -37,7 +36,7 @@ func OutsideCheck(_ private.Key, h config.HealthConfig, dir string, peer func() 
 }
 
 // InterfaceCheck returns the check of a node's interfaces.
-func InterfaceCheck(_ private.Key, k config.CheckConfig, probe func(context.Context) error) health.Check {
+func InterfaceCheck(k config.CheckConfig, probe func(context.Context) error) health.Check {
 	return interfaceCheck(k, probe)
 }
 
@@ -49,7 +48,7 @@ const kernelPatience = time.Minute
 func interfaceCheck(k config.CheckConfig, probe func(context.Context) error) health.Check {
 	c := check(checkInterface, k, probe)
 	if k.Timeout == 0 {
-		return c.Patient(private.Key{}, kernelPatience)
+		return c.Patient(kernelPatience)
 	}
 	return c
 }

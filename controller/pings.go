@@ -9,7 +9,6 @@ import (
 	"sync"
 
 	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/icmp"
 )
 
@@ -29,14 +28,14 @@ func newPinger(a netip.Addr) pinger {
 	}
 	return pinger{
 		small: func(ctx context.Context) error {
-			_, err := icmp.Echo(ctx, private.Key{}, a)
+			_, err := icmp.Echo(ctx, a)
 			return err
 		},
 		full: icmp.Probe{Address: a, Size: fullPacket - headers}.Look,
 		burst: func(ctx context.Context) burstReplies {
 			ctx, cancel := context.WithTimeout(ctx, resendInterval)
 			defer cancel()
-			return icmp.Burst(ctx, private.Key{}, a, burstSize)
+			return icmp.Burst(ctx, a, burstSize)
 		},
 	}
 }

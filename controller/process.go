@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/diary"
-	"github.com/futago/futago/internal/private"
 )
 
 // startProcess starts a manager as a process of this program, without rights of its own.
@@ -26,7 +25,7 @@ func (c *Controller) startProcess(end *os.File) (Process, error) {
 		return nil, err
 	}
 	// The report is read here and not when the process ends, because a failover must not wait for the disk.
-	crash := c.manager.takeCrash(diary.CrashedAt(private.Key{}, c.dir.Path(), "manager"))
+	crash := c.manager.takeCrash(diary.CrashedAt(c.dir.Path(), "manager"))
 	o := supervise.Options{
 		Path: exe, Args: c.args, Env: []string{control.Variable + "=3", control.CrashVariable + "=" + crash}, Files: []*os.File{end}, NoNewPrivileges: true,
 		Cgroup: supervise.DelegatedCgroup("manager"),

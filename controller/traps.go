@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/intake/forward"
 	"github.com/futago/futago/intake/stream"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -78,17 +77,17 @@ func (s *sender) submit(ctx context.Context, b *command.TrapBatch) forward.Pendi
 	s.mu.Lock()
 	to, client := s.leader, s.client
 	s.mu.Unlock()
-	if !client.TakesClaims(private.Key{}) {
+	if !client.TakesClaims() {
 		b.Block = trapblock.Batch{}
 	}
 	buffer, _ := batchBuffers.Get().(*[]byte)
 	defer batchBuffers.Put(buffer)
-	data, err := command.EncodeBatch(private.Key{}, *buffer, b)
+	data, err := command.EncodeBatch(*buffer, b)
 	if err != nil {
 		return stream.Failed(err)
 	}
 	*buffer = data
-	command.Recycle(private.Key{}, b)
+	command.Recycle(b)
 	return &sent{client.Submit(ctx, data), s, to}
 }
 

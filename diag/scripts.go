@@ -10,8 +10,6 @@ import (
 	"os/exec"
 	"strings"
 	"time"
-
-	"github.com/futago/futago/internal/private"
 )
 
 const (
@@ -24,7 +22,7 @@ const (
 
 // GroupScripts is the journal of the scripts of this host's failover groups. It is empty if the
 // journal has none, or the caller may not read it.
-func GroupScripts(ctx context.Context, _ private.Key, since time.Time) []Source {
+func GroupScripts(ctx context.Context, since time.Time) []Source {
 	journalctl := func(w io.Writer, args ...string) error {
 		ctx, cancel := context.WithTimeout(ctx, journalTimeout)
 		defer cancel()
@@ -48,7 +46,7 @@ func GroupScripts(ctx context.Context, _ private.Key, since time.Time) []Source 
 }
 
 // Copy adds the files of another archive unchanged.
-func (a *Archive) Copy(_ private.Key, r io.Reader) error {
+func (a *Archive) Copy(r io.Reader) error {
 	unpacked, err := gzip.NewReader(r)
 	if err != nil {
 		return err

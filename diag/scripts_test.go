@@ -11,8 +11,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/futago/futago/internal/private"
 )
 
 func TestGroupScriptsJoinABundle(t *testing.T) {
@@ -24,8 +22,8 @@ func TestGroupScriptsJoinABundle(t *testing.T) {
 	t.Setenv("PATH", bin)
 	var managers, whole bytes.Buffer
 	first, second := New(&managers, time.Now()), New(&whole, time.Now())
-	err := errors.Join(first.Add("a", Text("status.txt", "healthy")), first.Close(), second.Copy(private.Key{}, &managers),
-		second.Add("", GroupScripts(t.Context(), private.Key{}, time.Unix(1000, 0))...), second.Close())
+	err := errors.Join(first.Add("a", Text("status.txt", "healthy")), first.Close(), second.Copy(&managers),
+		second.Add("", GroupScripts(t.Context(), time.Unix(1000, 0))...), second.Close())
 	unpacked, errUnpack := gzip.NewReader(&whole)
 	if err := errors.Join(err, errUnpack); err != nil {
 		t.Fatal(err)

@@ -12,8 +12,6 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/futago/futago/internal/private"
 )
 
 const crashSuffix = ".crash"
@@ -35,7 +33,7 @@ func (d *Diary) CatchCrash() error {
 
 // CrashedAt returns when the process called name last wrote to its crash report in the data
 // directory dir. It is the zero time if there is no report, or if [Open] has recorded it.
-func CrashedAt(_ private.Key, dir, name string) time.Time {
+func CrashedAt(dir, name string) time.Time {
 	info, err := os.Lstat(filepath.Join(dir, folder, name+crashSuffix))
 	if err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
 		return time.Time{}

@@ -4,12 +4,10 @@ package docs
 import (
 	"embed"
 	"io/fs"
-
-	"github.com/futago/futago/internal/private"
 )
 
 //go:embed *.md *.png
 var pages embed.FS
 
 // Pages returns the manual as Markdown files. README.md is its table of contents.
-func Pages(private.Key) fs.FS { return pages }
+func Pages() fs.FS { return pages }

@@ -7,12 +7,11 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 )
 
 // Adopts reports whether a host knows of a grant, a stop or a peer that the log has lost, and is
 // about to record. It must get no orders until then, because they would undo that.
-func (w *World) Adopts(_ private.Key, h futago.MemberID) bool {
+func (w *World) Adopts(h futago.MemberID) bool {
 	if w.host(h).PeerUnchecked {
 		return true
 	}
@@ -50,12 +49,12 @@ func lostDefinition(g *futago.Group, on futago.GroupOnHost) bool {
 }
 
 // Unconfirmed reports whether a host may run groups under orders that this log lacks.
-func (w *World) Unconfirmed(_ private.Key, h futago.MemberID) bool { return w.unconfirmed(h) }
+func (w *World) Unconfirmed(h futago.MemberID) bool { return w.unconfirmed(h) }
 
 // noteSilentHost says that a group which a lost history has left without a grant may not be stopped.
 func (p *planner) noteSilentHost(g *futago.Group, s *futago.GroupState) {
 	if s.Adopts && s.Awaits && p.awaitsLostPeer() {
-		p.problem(g, p.LostPeer(private.Key{}))
+		p.problem(g, p.LostPeer())
 		return
 	}
 	for _, h := range g.HostList() {
@@ -67,7 +66,7 @@ func (p *planner) noteSilentHost(g *futago.Group, s *futago.GroupState) {
 
 // RefuseStop says why a group that a lost history has left without a grant cannot count as stopped, or
 // returns nil. No order reaches a silent host that may still run it.
-func RefuseStop(_ private.Key, g *futago.Group, s *futago.GroupState, hosts []futago.GroupHostState) error {
+func RefuseStop(g *futago.Group, s *futago.GroupState, hosts []futago.GroupHostState) error {
 	if !s.Adopts || !s.Awaits || s.Host != "" {
 		return nil
 	}

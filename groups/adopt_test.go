@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/internal/test/tier"
@@ -132,7 +131,7 @@ func TestLostHistory_StopCountsOnlyIfItIsTheLatest(t *testing.T) {
 		w.Hear(futago.GroupReport{Host: standby, Stops: map[string]time.Time{"files": epoch.Add(c.stopped)}}, at(m.now))
 		steps, _ := Plan(w, at(m.now))
 		stops := slices.ContainsFunc(steps, func(s Step) bool { return s.Group != nil && !s.Group.Wanted })
-		if stops != c.want || w.Adopts(private.Key{}, standby) != c.want {
+		if stops != c.want || w.Adopts(standby) != c.want {
 			t.Errorf("%s: the plan stops the group: %t, want %t", name, stops, c.want)
 		}
 	}

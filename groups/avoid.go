@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 )
 
 // faultSettles is how long the hosts' checks must differ before one host is blamed. They notice
@@ -18,7 +17,7 @@ import (
 const faultSettles = 4 * time.Second
 
 // SetHosts gives the hosts' conditions, and how often in an hour a network fault may move a group.
-func (w *World) SetHosts(_ private.Key, conditions map[futago.MemberID]groupdef.Host, movesPerHour int) {
+func (w *World) SetHosts(conditions map[futago.MemberID]groupdef.Host, movesPerHour int) {
 	w.conditions = conditions
 	w.movesPerHour = movesPerHour
 }

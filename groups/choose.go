@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
-	"github.com/futago/futago/internal/private"
 )
 
 // choose returns the best host that can run a group, beside one that is left out. why says what
@@ -35,7 +34,7 @@ func (p *planner) choose(g *futago.Group, s *futago.GroupState, but futago.Membe
 // unable says why a host cannot run a group now; nil when it can. unheard: that may change
 // every moment.
 func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberID) (why *futago.Fact, unheard bool) {
-	why = p.LostPeer(private.Key{})
+	why = p.LostPeer()
 	if why != nil {
 		return why, false
 	}
@@ -132,7 +131,7 @@ func currentFault(g *futago.Group, on futago.GroupOnHost, monitor string) *futag
 }
 
 // Exclusions returns, by group, why a host would not be chosen even if it reports no problem.
-func Exclusions(_ private.Key, w *World, h futago.MemberID, now time.Time) map[string]*futago.Fact {
+func Exclusions(w *World, h futago.MemberID, now time.Time) map[string]*futago.Fact {
 	p, reasons := newPlanner(w, now), map[string]*futago.Fact{}
 	for i := range p.Groups {
 		g := &p.Groups[i]

@@ -5,11 +5,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 )
 
 // SetQuorum says which members the leader depends on.
-func (w *World) SetQuorum(_ private.Key, q groupdef.Quorum) { w.quorum = q }
+func (w *World) SetQuorum(q groupdef.Quorum) { w.quorum = q }
 
 // mayBeExempt reports whether a group's host may be running it without a lease, although it is not held.
 func mayBeExempt(s *futago.GroupState) bool { return s.Exempt || s.ExemptionEnds }
@@ -29,7 +28,7 @@ func (w *World) lingers(h futago.MemberID) bool {
 
 // AllowNodeExemptions says whether the nodes of pairs may be exempt. That needs cluster version 7, whose leaders
 // do not forget an exemption after a lost history.
-func (w *World) AllowNodeExemptions(_ private.Key, allowed bool) { w.nodeExemptions = allowed }
+func (w *World) AllowNodeExemptions(allowed bool) { w.nodeExemptions = allowed }
 
 // irreplaceable reports whether a lease could only stop a group on a host, and never let it fail over.
 func (p *planner) irreplaceable(g *futago.Group, h futago.MemberID) bool {

@@ -7,7 +7,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
-	"github.com/futago/futago/internal/private"
 )
 
 func TestPlan_OnlyHostNeedsNoLease(t *testing.T) {
@@ -24,7 +23,7 @@ func TestPlan_OnlyHostNeedsNoLease(t *testing.T) {
 	s.silent["a"] = true
 	s.Groups[0].Hosts = nil
 	s.pass(time.Hour)
-	problem := ProblemFacts(private.Key{}, s.World, s.now)["files"]
+	problem := ProblemFacts(s.World, s.now)["files"]
 	if s.States[0].Host != "a" || !fact.Is(problem, groupfact.AwaitsExempt) {
 		t.Fatalf("a second host took it from a silent one: %q, %s", s.told, fact.Text(problem))
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence/rule"
-	"github.com/futago/futago/internal/private"
 )
 
 // fencePoll is how often a plan looks for the result of fencing.
@@ -17,21 +16,16 @@ const fencePoll = 200 * time.Millisecond
 type fenceState struct{ possible, off bool }
 
 // SetHostFencing gives that state of a host.
-func (w *World) SetHostFencing(_ private.Key, h futago.MemberID, possible, off bool) {
+func (w *World) SetHostFencing(h futago.MemberID, possible, off bool) {
 	if w.fencing == nil {
 		w.fencing = map[futago.MemberID]fenceState{}
 	}
 	w.fencing[h] = fenceState{possible, off}
 }
 
-// SetFencing gives that of the host of the leader's peer.
-func (w *World) SetFencing(k private.Key, possible, off bool) {
-	w.SetHostFencing(k, w.Leader.Peer(), possible, off)
-}
-
 // SetFenceVote says whether the third vote is "fence", and otherwise the latest time at which it
 // may have been. Hosts then get a longer lease, but count as silent after the usual one.
-func (w *World) SetFenceVote(_ private.Key, active bool, left time.Time) {
+func (w *World) SetFenceVote(active bool, left time.Time) {
 	w.fenceVote, w.hadFenceVote, w.voteLeft = active, active || w.hadFenceVote, left
 }
 
@@ -59,13 +53,8 @@ func (w *World) mustFence(h futago.MemberID, now time.Time) bool {
 	return w.fencing[h].possible && !w.off(h) && !w.Answers[h] && !now.Before(w.silentFrom(h))
 }
 
-// AwaitsFence reports whether a group waits for the peer's host to be powered off.
-func (w *World) AwaitsFence(k private.Key, now time.Time) bool {
-	return w.AwaitsFenceOf(k, w.Leader.Peer(), now)
-}
-
 // AwaitsFenceOf reports whether a group waits for a host to be powered off.
-func (w *World) AwaitsFenceOf(_ private.Key, h futago.MemberID, now time.Time) bool {
+func (w *World) AwaitsFenceOf(h futago.MemberID, now time.Time) bool {
 	waits := func(s futago.GroupState) bool { return s.Host == h && (s.Leaving || s.Releasing) }
 	return w.mustFence(h, now) && slices.ContainsFunc(w.States, waits)
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/private"
 )
 
 func TestSilentHostWithFenceDevice(t *testing.T) {
@@ -22,8 +21,8 @@ func TestSilentHostWithFenceDevice(t *testing.T) {
 	} {
 		s := newStory(futago.Group{Name: "files", Hosts: []futago.MemberID{"b", "a"}}).pass(time.Minute)
 		s.silent["b"], s.Answers = true, map[futago.MemberID]bool{"b": c.answers}
-		s.SetFencing(private.Key{}, true, c.off)
-		if got := s.pass(c.after).States[0].Host; got != c.host || s.AwaitsFence(private.Key{}, s.now) != (got == "b") {
+		s.SetHostFencing(s.Leader.Peer(), true, c.off)
+		if got := s.pass(c.after).States[0].Host; got != c.host || s.AwaitsFenceOf(s.Leader.Peer(), s.now) != (got == "b") {
 			t.Errorf("%s: the group is on %s", name, got)
 		}
 	}
@@ -33,11 +32,11 @@ func TestLongWaitForFencingNeedsOperator(t *testing.T) {
 	for after, want := range map[time.Duration]bool{Patience: false, time.Minute: true} {
 		s := newStory(futago.Group{Name: "files", Hosts: []futago.MemberID{"b", "a"}}).pass(time.Minute)
 		s.silent["b"] = true
-		s.SetFencing(private.Key{}, true, false)
+		s.SetHostFencing(s.Leader.Peer(), true, false)
 		s.pass(after)
-		g := futago.GroupStatus{Group: s.Groups[0], State: s.States[0], ProblemFact: ProblemFacts(private.Key{}, s.World, s.now)["files"]}
-		Describe(private.Key{}, &g)
-		if needs := g.Needs(); !g.State.Leaving || (needs != "") != want {
+		g := futago.GroupStatus{Group: s.Groups[0], State: s.States[0], ProblemFact: ProblemFacts(s.World, s.now)["files"]}
+		Describe(&g)
+		if needs := g.Need; !g.State.Leaving || (needs != "") != want {
 			t.Errorf("after %s: problem %q, needs %q", after, fact.Text(g.ProblemFact), needs)
 		}
 	}
@@ -46,14 +45,14 @@ func TestLongWaitForFencingNeedsOperator(t *testing.T) {
 func TestLongLeaseIsAwaitedAfterTheVoteHasMoved(t *testing.T) {
 	for name, leave := range map[string]func(*World, time.Time){
 		"the same leader": func(w *World, _ time.Time) {
-			w.SetFenceVote(private.Key{}, true, time.Time{})
+			w.SetFenceVote(true, time.Time{})
 			if lease := w.Orders("b").Lease.D(); lease != 30*time.Second {
 				t.Errorf("the lease is %s", lease)
 			}
-			w.SetFenceVote(private.Key{}, false, time.Time{})
+			w.SetFenceVote(false, time.Time{})
 		},
-		"another leader":                 func(w *World, now time.Time) { w.SetFenceVote(private.Key{}, false, now) },
-		"one that has not learned of it": func(w *World, _ time.Time) { w.SetFencing(private.Key{}, true, false) },
+		"another leader":                 func(w *World, now time.Time) { w.SetFenceVote(false, now) },
+		"one that has not learned of it": func(w *World, _ time.Time) { w.SetHostFencing(w.Leader.Peer(), true, false) },
 	} {
 		s := newStory(futago.Group{Name: "files", Hosts: []futago.MemberID{"b", "a"}}).pass(time.Minute)
 		leave(s.World, s.now)
@@ -69,8 +68,8 @@ func TestFailoverCauseNamesAConfirmedFence(t *testing.T) {
 	for _, fencing := range []time.Duration{0, time.Minute} {
 		s := newStory(futago.Group{Name: "files", Hosts: []futago.MemberID{"b", "a"}}).pass(time.Minute)
 		s.silent["b"], s.Answers = true, map[futago.MemberID]bool{"b": false}
-		s.SetFencing(private.Key{}, true, false)
-		s.pass(fencing).SetFencing(private.Key{}, true, true)
+		s.SetHostFencing(s.Leader.Peer(), true, false)
+		s.pass(fencing).SetHostFencing(s.Leader.Peer(), true, true)
 		if why := s.pass(time.Second).States[0].Why; !strings.HasSuffix(why, "Cause: host b is silent (the host is confirmed to be powered off)") {
 			t.Errorf("fenced after %s: %s", fencing, why)
 		}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/test/tier"
 )
 
@@ -23,12 +22,12 @@ type fenceSim struct {
 
 func (m *fenceSim) inform(i int, d *deputy) {
 	w, peer := d.world, m.hosts[1-i]
-	w.SetFenceVote(private.Key{}, m.vote, m.voteLeft)
-	w.SetFencing(private.Key{}, m.device && m.without != "confirmed off", m.fencedAt[w].After(w.last(peer.id)))
+	w.SetFenceVote(m.vote, m.voteLeft)
+	w.SetHostFencing(w.Leader.Peer(), m.device && m.without != "confirmed off", m.fencedAt[w].After(w.last(peer.id)))
 	if m.without == "longest lease" {
 		w.hadFenceVote, w.voteLeft = m.vote, time.Time{}
 	}
-	if began := at(m.now); w.AwaitsFence(private.Key{}, began) && m.rnd.IntN(10) == 0 {
+	if began := at(m.now); w.AwaitsFenceOf(w.Leader.Peer(), began) && m.rnd.IntN(10) == 0 {
 		m.send(func() {
 			peer.reset(m.now + control.Instant(m.rnd.IntN(100))*tick)
 			m.fences++

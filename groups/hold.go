@@ -3,7 +3,6 @@ package groups
 import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
-	"github.com/futago/futago/internal/private"
 )
 
 const (
@@ -45,7 +44,7 @@ func release(s *futago.GroupState, by string, off futago.MemberID) (*futago.Fact
 
 // ObserveBeforeRelease keeps a group held that an operator's request would release, until the leader
 // knows that the other host runs nothing of it. Only leaders of cluster version 6 complete such a release.
-func ObserveBeforeRelease(_ private.Key, before, after futago.GroupState) futago.GroupState {
+func ObserveBeforeRelease(before, after futago.GroupState) futago.GroupState {
 	after.Held = after.Held || before.Held && after.Releasing
 	return after
 }

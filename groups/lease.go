@@ -4,12 +4,11 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // AllowPromises says whether hosts may renew each other's leases. That needs a log which can
 // record [futago.GroupState.Lapsed].
-func (w *World) AllowPromises(_ private.Key, allowed bool) { w.promises = allowed }
+func (w *World) AllowPromises(allowed bool) { w.promises = allowed }
 
 // longestRun is how long a group may still run after its last renewal.
 func (w *World) longestRun(s *futago.GroupState) time.Duration {

@@ -3,7 +3,6 @@ package groups
 import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
-	"github.com/futago/futago/internal/private"
 )
 
 // checkPeer compares the peer that a node reports after a lost history with the one in the log. Another
@@ -30,7 +29,7 @@ func withoutLostPeer(h futago.GroupHostState) futago.GroupHostState {
 
 // ConfirmOff returns the next state of a host once an operator has said that the host off is powered off.
 // It reports whether that ends a wait.
-func ConfirmOff(_ private.Key, h futago.GroupHostState, off futago.MemberID) (_ futago.GroupHostState, awaited bool) {
+func ConfirmOff(h futago.GroupHostState, off futago.MemberID) (_ futago.GroupHostState, awaited bool) {
 	h.Step++
 	switch {
 	case h.LostPeer == off:
@@ -43,7 +42,7 @@ func ConfirmOff(_ private.Key, h futago.GroupHostState, off futago.MemberID) (_ 
 }
 
 // LostPeer says that a node of the pair keeps a peer from a lost history, or returns nil. No group starts meanwhile.
-func (w *World) LostPeer(_ private.Key) *futago.Fact {
+func (w *World) LostPeer() *futago.Fact {
 	for _, h := range w.Hosts {
 		if h.LostPeer == "" {
 			continue
@@ -57,7 +56,7 @@ func (w *World) LostPeer(_ private.Key) *futago.Fact {
 	return nil
 }
 
-func (w *World) awaitsLostPeer() bool { return w.LostPeer(private.Key{}) != nil }
+func (w *World) awaitsLostPeer() bool { return w.LostPeer() != nil }
 
 // mayBeSuperseded reports whether a lost peer may have taken a group over from the host that has it in the log.
 func (w *World) mayBeSuperseded(g *futago.Group, s *futago.GroupState) bool {

@@ -8,12 +8,11 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/mirror"
-	"github.com/futago/futago/internal/private"
 )
 
 // UseMirrorNotes says whether the log can record what follows from the hosts' notes about their
 // copies. That needs cluster version 6.
-func (w *World) UseMirrorNotes(_ private.Key, used bool) { w.mirrorNotes = used }
+func (w *World) UseMirrorNotes(used bool) { w.mirrorNotes = used }
 
 // mirrorPeer returns what a host is told of the other copy, or nil.
 func (w *World) mirrorPeer(g *futago.Group, s *futago.GroupState, h futago.MemberID) *futago.MirrorPeer {

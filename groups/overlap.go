@@ -3,11 +3,10 @@ package groups
 import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 )
 
 // AllowOverlaps says whether the log can record [futago.GroupState.Overlaps]. That needs cluster version 6.
-func (w *World) AllowOverlaps(_ private.Key, allowed bool) { w.overlaps = allowed }
+func (w *World) AllowOverlaps(allowed bool) { w.overlaps = allowed }
 
 // recordOverlap logs that a takeover need not wait for a group's stop, once its host has confirmed that
 // nothing of an earlier definition runs. Apply withdraws it when the definition changes back.

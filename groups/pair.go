@@ -7,12 +7,11 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 )
 
 // SetPair says whose groups and hosts the world has. The default is the managers' pair.
 // The groups of any other must name their hosts; see [groupdef.Pair.Resolve].
-func (w *World) SetPair(_ private.Key, p groupdef.Pair) {
+func (w *World) SetPair(p groupdef.Pair) {
 	for _, h := range w.pair.Without(p) {
 		delete(w.heard, h)
 		delete(w.missed, h)
@@ -61,9 +60,9 @@ func (w *World) appendPeer(content []byte, h futago.MemberID) []byte {
 
 // RefuseSuccessor says why a host with a new identity cannot take the place of a node, or returns nil.
 // It would inherit the node's grants, so it must be the one that runs those groups.
-func (w *World) RefuseSuccessor(_ private.Key, r *futago.GroupReport, now time.Time) *futago.Fact {
+func (w *World) RefuseSuccessor(r *futago.GroupReport, now time.Time) *futago.Fact {
 	switch {
-	case w.Continues(private.Key{}, r):
+	case w.Continues(r):
 		return nil
 	case w.host(r.Host).Agent != "" && now.Before(w.silentFrom(r.Host)):
 		return groupfact.NodeCloned.New(r.Host)
@@ -78,7 +77,7 @@ func (w *World) RefuseSuccessor(_ private.Key, r *futago.GroupReport, now time.T
 }
 
 // Continues reports whether a report is from the process that its host has reported with last.
-func (w *World) Continues(_ private.Key, r *futago.GroupReport) bool {
+func (w *World) Continues(r *futago.GroupReport) bool {
 	return r.Instance != "" && r.Instance == w.heard[r.Host].Instance
 }
 

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/internal/failover/grant"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 )
 
 // pairSim has the leaders of sim, and one group whose hosts promise, hold and retry.
@@ -179,7 +178,7 @@ func (m *pairSim) reportGroup(h *pairHost) {
 		d.world.takeover = m.takeover
 		d.world.mirrorNotes = true
 		d.look = m.now
-		if d.world.Adopts(private.Key{}, h.id) {
+		if d.world.Adopts(h.id) {
 			return
 		}
 		orders := d.world.Orders(h.id)

@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 )
 
 // Step is a change that the leader puts into the log. Exactly one of Group and Host is set.
@@ -41,18 +40,9 @@ func Plan(w *World, now time.Time) (steps []Step, next time.Time) {
 	return p.steps, p.next
 }
 
-// Problems says for each group that does not run though it is wanted, or that has something
+// ProblemFacts says for each group that does not run though it is wanted, or that has something
 // else wrong with it, what it waits for.
-func Problems(w *World, now time.Time) map[string]string {
-	texts := map[string]string{}
-	for group, problem := range ProblemFacts(private.Key{}, w, now) {
-		texts[group] = fact.Text(problem)
-	}
-	return texts
-}
-
-// ProblemFacts returns the facts of [Problems].
-func ProblemFacts(_ private.Key, w *World, now time.Time) map[string]*futago.Fact {
+func ProblemFacts(w *World, now time.Time) map[string]*futago.Fact {
 	p := newPlanner(w, now)
 	p.problems = map[string]*futago.Fact{}
 	p.run()
@@ -120,7 +110,7 @@ func (p *planner) decide(g *futago.Group, s futago.GroupState) {
 	case s.Wanted && seizerUnheard:
 		p.unobserved(g, &s, p.Leader)
 	case p.isSuperseded(g, &s):
-		p.goes(s, "", futago.GroupStart, p.LostPeer(private.Key{}))
+		p.goes(s, "", futago.GroupStart, p.LostPeer())
 	case s.Held && s.Releasing:
 		p.checkRelease(g, s)
 	case s.Held:
@@ -208,7 +198,7 @@ func (p *planner) place(g *futago.Group, s futago.GroupState) {
 		return
 	}
 	if p.awaitsLostPeer() {
-		p.problem(g, p.LostPeer(private.Key{}))
+		p.problem(g, p.LostPeer())
 		return
 	}
 	for _, h := range g.HostList() {

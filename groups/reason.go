@@ -4,13 +4,12 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
-	"github.com/futago/futago/internal/private"
 )
 
 // Describe completes a group's status with its facts, the reason for its state, and what it needs.
-func Describe(k private.Key, g *futago.GroupStatus) {
+func Describe(g *futago.GroupStatus) {
 	g.State = groupfact.OfState(g.State)
-	g.State.WhyFact = Reason(k, g)
+	g.State.WhyFact = Reason(g)
 	g.State.Why = fact.Text(g.State.WhyFact)
 	g.ProblemFact = groupfact.OfProblem(g.Problem, g.ProblemFact)
 	for i := range g.On {
@@ -28,7 +27,7 @@ func Describe(k private.Key, g *futago.GroupStatus) {
 
 // Reason explains a group's current state. The stored reason announces the last transition.
 // A completed start and a recovery in place are not transitions, so only the host's report shows them.
-func Reason(_ private.Key, g *futago.GroupStatus) *futago.Fact {
+func Reason(g *futago.GroupStatus) *futago.Fact {
 	why, host := g.State.WhyFact, g.State.Host
 	if g.Whole() != futago.GroupRunning || fact.Arg(why, "host") != string(host) {
 		return why

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 )
 
 // Monitor app has failed on host a, and the group has moved to b.
@@ -44,7 +45,7 @@ func TestPlan_RecoveredHost(t *testing.T) {
 			if got := s.pass(2 * FailbackCalm).States[0].Host; got != c.want {
 				t.Errorf("the group is on %q, want %q: %q", got, c.want, s.told)
 			}
-			if got := Problems(s.World, s.now)["files"]; !strings.Contains(got, c.onA.Detail) {
+			if got := fact.Text(ProblemFacts(s.World, s.now)["files"]); !strings.Contains(got, c.onA.Detail) {
 				t.Errorf("the current fault of host a is missing: %s", got)
 			}
 		})

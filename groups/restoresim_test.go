@@ -7,7 +7,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/grant"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/internal/test/tier"
@@ -91,10 +90,10 @@ func TestRefuseStop(t *testing.T) {
 	g := futago.Group{Name: "files"}
 	s := futago.GroupState{Group: "files", Adopts: true, Awaits: true}
 	hosts := []futago.GroupHostState{{Host: "fs1", Pair: "other", Unconfirmed: true}, {Host: futago.MemberB, Unconfirmed: true}}
-	if err := RefuseStop(private.Key{}, &g, &s, hosts); futago.CodeOf(err) != futago.CodeConflict {
+	if err := RefuseStop(&g, &s, hosts); futago.CodeOf(err) != futago.CodeConflict {
 		t.Errorf("a stop while host b may run the group: %v", err)
 	}
-	if err := RefuseStop(private.Key{}, &g, &s, hosts[:1]); err != nil {
+	if err := RefuseStop(&g, &s, hosts[:1]); err != nil {
 		t.Errorf("a stop after both hosts have reported: %v", err)
 	}
 	next, err := Operate(g, s, futago.GroupWord{Verb: futago.GroupVerbStop}, "eve", epoch)

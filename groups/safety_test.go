@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/test/tier"
 )
 
@@ -90,7 +91,7 @@ func TestPlan_RunsAgain(t *testing.T) {
 				h = m.hosts[1]
 			}
 			if u := h.groups[g.Name]; s.Host == "" || u == nil || u.phase != futago.GroupRunning {
-				t.Fatalf("seed %d: group %s does not run: %+v %q", seed, g.Name, s, Problems(m.managers[m.leader].world, at(m.now))[g.Name])
+				t.Fatalf("seed %d: group %s does not run: %+v %q", seed, g.Name, s, fact.Text(ProblemFacts(m.managers[m.leader].world, at(m.now))[g.Name]))
 			}
 		}
 	}

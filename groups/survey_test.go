@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/private"
 )
 
 type presences = map[futago.MemberID]futago.Presence
@@ -53,7 +52,7 @@ func TestPlan_FirstGrantFollowsTheAnswers(t *testing.T) {
 		s := surveyedStory(c.resource, presences{"a": c.a, "b": c.b})
 		soon := s.pass(time.Second).States[0].Host
 		later := s.pass(time.Minute).States[0].Host
-		problem := Problems(s.World, s.now)["files"]
+		problem := fact.Text(ProblemFacts(s.World, s.now)["files"])
 		if soon != c.soon || later != c.later || !strings.Contains(problem, c.problem) {
 			t.Errorf("%s: on %q, then on %q: %s", name, soon, later, problem)
 		}
@@ -63,7 +62,7 @@ func TestPlan_FirstGrantFollowsTheAnswers(t *testing.T) {
 func TestPlan_UnfitStandbyGetsOnlyALastAttempt(t *testing.T) {
 	s := surveyedStory(unitResource, presences{"a": futago.PresenceStopped, "b": futago.PresenceUnfit}).pass(time.Minute)
 	fate := IfLost(s.World, "a", s.now)[0]
-	if fate.To != "" || !strings.Contains(fate.Why, "r: the cause") || Exclusions(private.Key{}, s.World, "b", s.now)["files"] == nil {
+	if fate.To != "" || !strings.Contains(fate.Why, "r: the cause") || Exclusions(s.World, "b", s.now)["files"] == nil {
 		t.Errorf("a failover is promised: %+v", fate)
 	}
 	if err := s.word(futago.GroupVerbMove, "b"); err != nil {

@@ -7,7 +7,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/internal/failover/grant"
-	"github.com/futago/futago/internal/private"
 )
 
 // surveyor is a host's observation of the group's one resource.
@@ -144,7 +143,7 @@ func (m *unattended) mountByHand() {
 		before := *s
 		m.operate(verbRelease)
 		if m.without != "observed release" {
-			*s = ObserveBeforeRelease(private.Key{}, before, *s)
+			*s = ObserveBeforeRelease(before, *s)
 		}
 		if await(m.twice) {
 			m.violation = onTwoHosts

@@ -6,12 +6,11 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 )
 
 // SetTakeover gives the forced takeover that this manager has made, if any. Its log may then lack
 // grants, holds and exemptions of the other host. It must be called before the first orders.
-func (w *World) SetTakeover(_ private.Key, t groupdef.Takeover) { w.takeover = t }
+func (w *World) SetTakeover(t groupdef.Takeover) { w.takeover = t }
 
 // takeoverIsNew reports whether the log does not know of this manager's takeover yet.
 func (w *World) takeoverIsNew() bool {

@@ -6,11 +6,10 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/verdict"
-	"github.com/futago/futago/internal/private"
 )
 
 // AllowChecked says whether [futago.GroupState.Checked] may be recorded, which needs cluster version 8.
-func (w *World) AllowChecked(_ private.Key, allowed bool) { w.recordsChecked = allowed }
+func (w *World) AllowChecked(allowed bool) { w.recordsChecked = allowed }
 
 // recordChecked logs which resources start sambamon or nfsmon, so that either host expects that at the next start.
 func (p *planner) recordChecked(g *futago.Group, s futago.GroupState) {

@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/lost"
 )
@@ -36,7 +35,7 @@ func TestCheckedFollowsTheScript(t *testing.T) {
 	} {
 		now := time.Now()
 		w := scriptWorld(futago.GroupState{Wanted: true, Host: "a", Checked: c.before}, now)
-		w.AllowChecked(private.Key{}, c.allowed)
+		w.AllowChecked(c.allowed)
 		on := futago.GroupOnHost{Group: "files", Grant: 1, Phase: futago.GroupRunning, Resources: []futago.ResourceOnHost{{Name: "mon", Verdict: c.verdict}}}
 		w.Hear(futago.GroupReport{Host: "a", Instance: "1", Groups: []futago.GroupOnHost{on}}, now)
 		steps, _ := Plan(w, now)

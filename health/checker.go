@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // Check is one thing to look at again and again.
@@ -38,7 +37,7 @@ type Check struct {
 
 // Patient returns a check that is unknown for some time after its Timeout, and only then fails. It is for
 // checks that only ask the kernel, and are slow when the host is busy. A result within that time counts.
-func (c Check) Patient(_ private.Key, limit time.Duration) Check {
+func (c Check) Patient(limit time.Duration) Check {
 	c.overdue = limit
 	return c
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/health"
-	"github.com/futago/futago/internal/private"
 )
 
 func TestPatientCheckFailsOnlyByItsResult(t *testing.T) {
@@ -25,7 +24,7 @@ func TestPatientCheckFailsOnlyByItsResult(t *testing.T) {
 			return nil
 		}
 		link := health.Check{Name: "link", Interval: time.Second, Failures: 2, Look: probe}
-		h, stop := run(t, health.Options{Checks: []health.Check{link.Patient(private.Key{}, time.Minute)}})
+		h, stop := run(t, health.Options{Checks: []health.Check{link.Patient(time.Minute)}})
 		statesWithin := func(d time.Duration) map[futago.CheckState]bool {
 			seen := map[futago.CheckState]bool{}
 			for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
@@ -57,7 +56,7 @@ func TestPatientCheckFailsIfItNeverReturns(t *testing.T) {
 			<-hung
 			return nil
 		}}
-		h, stop := run(t, health.Options{Checks: []health.Check{link.Patient(private.Key{}, time.Minute)}})
+		h, stop := run(t, health.Options{Checks: []health.Check{link.Patient(time.Minute)}})
 		defer stop()
 		for _, want := range []futago.CheckState{futago.CheckUnknown, futago.CheckFailing} {
 			time.Sleep(35 * time.Second)

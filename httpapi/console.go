@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/console"
 	"github.com/futago/futago/internal/access/sso"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/site/timeline"
@@ -43,7 +42,7 @@ func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)
 			if err == nil {
 				draftOf(ctx).Who = c.name
 				route := r.Method + ":" + chi.RouteContext(ctx).RoutePattern()
-				c, err = c.permit(route, console.PermissionOf(private.Key{}, route))
+				c, err = c.permit(route, console.PermissionOf(route))
 			}
 			if err == nil && r.URL.Path == previewPath {
 				draftOf(ctx).skip = true

@@ -11,7 +11,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/mergepatch"
 	"github.com/futago/futago/internal/site/kinds"
@@ -267,6 +266,3 @@ func registrationCollection() collection {
 		}),
 	}
 }
-
-// Complete does nothing. Its name is released, and no other module can call it.
-func Complete(private.Key) {}

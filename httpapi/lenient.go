@@ -13,7 +13,6 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -42,7 +41,7 @@ func respellBody(ctx huma.Context, t reflect.Type, extra []string) (refusal erro
 		if !json.Valid(doc) {
 			return doc
 		}
-		respelt, field, err := yamljson.Respell(private.Key{}, withoutReadOnly(t, doc), t, extra)
+		respelt, field, err := yamljson.Respell(withoutReadOnly(t, doc), t, extra)
 		if err != nil {
 			p := fieldProblem("body."+field, err.Error())
 			p.Action, p.Fact = "", nil // the message has the advice

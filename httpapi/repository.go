@@ -11,7 +11,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/repository"
 )
 
@@ -71,7 +70,7 @@ func (a *API) repositoryOperations(api huma.API) {
 		}
 		return a.edit(ctx, who, func(e *repository.Edit) error {
 			if in.CreateScopes {
-				e.CreateScopes(private.Key{})
+				e.CreateScopes()
 			}
 			return edit(e)
 		})
@@ -105,11 +104,11 @@ func (a *API) export(ctx context.Context, in *struct {
 	out, b := &file{ContentType: formJSON}, &bytes.Buffer{}
 	switch in.Format {
 	case "yaml":
-		out.ContentType, err = formYAML, repository.WriteYAML(b, x.Based(private.Key{}, x.Repository()))
+		out.ContentType, err = formYAML, repository.WriteYAML(b, x.Based(x.Repository()))
 	case "csv":
 		out.ContentType, err = formCSV+"; charset=utf-8; header=present", x.WriteCSV(b)
 	default:
-		err = json.NewEncoder(b).Encode(repository.Masked(x.Based(private.Key{}, x.Repository())))
+		err = json.NewEncoder(b).Encode(repository.Masked(x.Based(x.Repository())))
 	}
 	out.Body = b.Bytes()
 	return out, err

@@ -10,7 +10,6 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -25,7 +24,7 @@ var snapshots = func() map[string]snapshotFunc {
 		if err != nil {
 			return resource.Object{}, err
 		}
-		return snapshot(map[string]uint64{"revision": x.Revision(private.Key{})}, nil)
+		return snapshot(map[string]uint64{"revision": x.Revision()}, nil)
 	}}
 	for k, c := range released {
 		switch info := k.Describe(); {

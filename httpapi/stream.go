@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/limits"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/community"
 )
 
@@ -60,7 +59,7 @@ func (a *API) openStream(c caller) (release func(), err error) {
 }
 
 // Streams reports the use of the live streams.
-func (a *API) Streams(private.Key) futago.QueueStatus { return a.streams.Status(limits.StreamsQueue) }
+func (a *API) Streams() futago.QueueStatus { return a.streams.Status(limits.StreamsQueue) }
 
 type streamInput struct {
 	EventFilter

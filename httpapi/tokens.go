@@ -20,7 +20,6 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 )
@@ -160,7 +159,7 @@ const maxNamesakes = 5
 
 // tokenFinder is implemented by a Backend that has its tokens in memory.
 type tokenFinder interface {
-	FindTokens(_ private.Key, limit int, matches func(*futago.Token) bool) ([]futago.Token, error)
+	FindTokens(limit int, matches func(*futago.Token) bool) ([]futago.Token, error)
 }
 
 // namesakes returns other valid tokens that have a new token's name. It may stop once it has enough.
@@ -175,7 +174,7 @@ func namesakes(ctx context.Context, w write, created futago.Token, enough int) (
 		return !expired && !repeated
 	}
 	if finder, inMemory := w.to.Backend.(tokenFinder); inMemory {
-		found, err = finder.FindTokens(private.Key{}, enough, matches)
+		found, err = finder.FindTokens(enough, matches)
 	} else {
 		found, err = w.to.Tokens(ctx)
 		found = slices.DeleteFunc(slices.Clone(found), func(t futago.Token) bool { return !matches(&t) })

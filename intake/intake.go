@@ -25,7 +25,6 @@ import (
 	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/intake/udp"
 	"github.com/futago/futago/internal/host/reserve"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -77,7 +76,7 @@ func Open(ctx context.Context, o Options) (_ *Intake, err error) {
 		return nil, err
 	}
 	in.cleanups = append(in.cleanups, in.spool.Close)
-	in.spool.Guard(private.Key{}, reserve.MinFree(o.Config.MinFree))
+	in.spool.Guard(reserve.MinFree(o.Config.MinFree))
 	snmp := snmptrap.New(snmptrap.Options{Open: in.keys.Open})
 	custom := &customtrap.Decoder{}
 	in.forward = forward.New(forward.Options{
@@ -87,8 +86,8 @@ func Open(ctx context.Context, o Options) (_ *Intake, err error) {
 		},
 		Settings: o.Settings, Logger: o.Logger, Report: report, Now: o.Now,
 	})
-	in.forward.FillBatches(private.Key{})
-	in.forward.DecodeSyslog(private.Key{}, syslog.Decoder(private.Key{}))
+	in.forward.FillBatches()
+	in.forward.DecodeSyslog(syslog.Decoder())
 	for _, open := range []func() error{
 		func() error { return in.openSyslog(ctx) },
 		func() error { return in.openSNMP(ctx, snmp) },

@@ -14,7 +14,6 @@ import (
 
 	"github.com/futago/futago/diary"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/private"
 )
 
 // A monitor's target aborts whichever manager checks it, as a failed allocation would.
@@ -29,7 +28,7 @@ func TestSafeMode_SlowCrash(t *testing.T) {
 	t.Parallel()
 	testSafeMode(t, func(dir string, pid int) {
 		for syscall.Kill(pid, 0) == nil {
-			if !diary.CrashedAt(private.Key{}, dir, "manager").IsZero() {
+			if !diary.CrashedAt(dir, "manager").IsZero() {
 				_ = syscall.Kill(pid, syscall.SIGSTOP) // it may have exited
 				return
 			}

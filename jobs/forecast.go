@@ -6,12 +6,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/private"
 )
 
 // Forecast returns when each job with an end deadline will end, if the remaining jobs take their
 // usual time. It is optimistic: overdue jobs end now, and nothing waits for a queue or a release.
-func Forecast(_ private.Key, now time.Time, stored batch.Session, usual batch.Durations) (list []batch.Estimate) {
+func Forecast(now time.Time, stored batch.Session, usual batch.Durations) (list []batch.Estimate) {
 	e := New(nil)
 	e.Load(stored.Start, stored.Jobs, nil)
 	s := e.sessions[stored.Start.ID]

@@ -14,7 +14,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/outage"
 	"github.com/futago/futago/jobs"
 )
@@ -210,7 +209,7 @@ func (r *rig) end(res futago.RunResult) jobs.Effects {
 
 func (r *rig) began(run string) jobs.Effects {
 	r.t.Helper()
-	out, _ := r.do(func(e *jobs.Engine) (jobs.Effects, *futago.Error) { return e.Began(private.Key{}, r.now, run), nil })
+	out, _ := r.do(func(e *jobs.Engine) (jobs.Effects, *futago.Error) { return e.Began(r.now, run), nil })
 	return out
 }
 

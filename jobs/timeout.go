@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
@@ -13,7 +12,7 @@ import (
 func (s *session) knowsStarts() bool { return s.ClusterVersion >= clusterversion.V8 }
 
 // Began takes the start of a run on its node. One that is no longer waited for changes nothing.
-func (e *Engine) Began(_ private.Key, now time.Time, name string) Effects {
+func (e *Engine) Began(now time.Time, name string) Effects {
 	e.advanceWithin(now, resultBudget)
 	s, i, n := e.find(name)
 	if s == nil || !s.knowsStarts() || !s.jobs[i].runs[n].awaitsAgent() {

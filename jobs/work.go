@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
@@ -89,7 +88,7 @@ func (e *Engine) otherAttempt(s *futago.JobSession) *futago.Error {
 }
 
 // HeldAttempt returns the session of the same work that a lost history has held, or "".
-func (e *Engine) HeldAttempt(_ private.Key, s *futago.JobSession) (held string) {
+func (e *Engine) HeldAttempt(s *futago.JobSession) (held string) {
 	for id, other := range e.sessions {
 		whole := &other.jobs[0]
 		if whole.Held && !whole.Lost.IsZero() && !other.over() && sameWork(s, &other.JobSession) {

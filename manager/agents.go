@@ -11,7 +11,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/capability"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/raftfsm/command"
@@ -100,7 +99,7 @@ var agentsQuery = leaderQuery[agentsReply]{"/peer/v1/agents", "the status of age
 		list := m.agents.Status(enrolled)
 		for i := range list {
 			a := &list[i]
-			a.MayServe = nodes.MayServe(private.Key{}, &a.Agent, a.Addresses)
+			a.MayServe = nodes.MayServe(&a.Agent, a.Addresses)
 		}
 		return agentsReply{list}, err
 	},

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -87,7 +86,7 @@ func (s *siteCertificates) load(c access.Certificate, before []siteCertificate) 
 	}
 	keys := s.m.dir.Keys()
 	if c.Chain == "" {
-		one.pair, err = keys.ServerCertificate(private.Key{}, c.DNSNames)
+		one.pair, err = keys.ServerCertificate(c.DNSNames)
 	} else if err = resource.Open(&c, keys); err == nil {
 		one.pair, err = c.KeyPair()
 	}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/manager/internal/clock"
@@ -75,7 +74,7 @@ func (s clusterService) ConfirmClock(ctx context.Context, a subject.Actor, id fu
 // correctResult converts the times of a run's result to the leader's. A repeated result
 // gets the stored times, so that it is not taken for a second one.
 func correctResult(ctx context.Context, m *Manager, a futago.Agent, r *futago.RunResult) {
-	skew := m.agents.Skew(private.Key{}, a.ID)
+	skew := m.agents.Skew(a.ID)
 	for _, t := range []*time.Time{&r.StartedAt, &r.EndedAt} {
 		if !t.IsZero() {
 			*t = t.Add(-skew)

@@ -21,7 +21,6 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/intake/syslog"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
@@ -81,7 +80,7 @@ func (s *site) fillHistory(dir string, events uint64) {
 		s.must(errors.Join(tx.PutState(clusterversion.StateName, clusterversion.Encode(clusterversion.V3)), tx.InsertEvents(rows)))
 		s.must(tx.Commit(store.Applied{NextEvent: id + 1, Horizon: id + 1}))
 		for more := true; more; {
-			more, err = db.History(private.Key{}).Pack(ctx, id, math.MaxInt64)
+			more, err = db.History().Pack(ctx, id, math.MaxInt64)
 			s.must(err)
 		}
 	}

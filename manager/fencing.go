@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/failover/selfcheck"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/fencing"
 	"github.com/futago/futago/manager/internal/task"
@@ -43,7 +42,7 @@ func newFenceHost(m *Manager) *fenceHost {
 		kind, _ := m.registerPlace()
 		h.vote.Store(kind == rule.Kind)
 		h.register = m.own.Register
-		h.register.UseFencing(private.Key{}, rule.Hooks{
+		h.register.UseFencing(rule.Hooks{
 			Active: h.vote.Load, Current: h.caughtUp, Silent: h.Wake, Contact: h.Contact, Directory: m.node.Identity(),
 			NetworkFaulty: func() bool { return m.tether.networkWasFaulty() },
 		})
@@ -70,7 +69,7 @@ func (h *fenceHost) replica() *session {
 }
 
 func (h *fenceHost) caughtUp() bool {
-	if s := h.replica(); s != nil && !h.current.Load() && s.raft.CaughtUp(private.Key{}) {
+	if s := h.replica(); s != nil && !h.current.Load() && s.raft.CaughtUp() {
 		h.current.Store(true)
 	}
 	return h.current.Load()
@@ -84,13 +83,13 @@ func (h *fenceHost) pulsed(leader futago.MemberID) (instance uint64) {
 	if h.register == nil {
 		return 0
 	}
-	return h.register.Instance(private.Key{})
+	return h.register.Instance()
 }
 
 // peerDied takes the report of the peer's controller, which makes fencing unnecessary.
 func (h *fenceHost) peerDied(ctx context.Context, instance uint64) {
 	if h.register != nil && instance != 0 {
-		h.register.PeerEnded(ctx, private.Key{}, instance)
+		h.register.PeerEnded(ctx, instance)
 	}
 }
 
@@ -107,7 +106,7 @@ func (h *fenceHost) leave(ctx context.Context) {
 			h.m.log.Info("could not transfer leadership before stopping", "err", err)
 		}
 	}
-	if err := h.register.Leave(ctx, private.Key{}); err != nil {
+	if err := h.register.Leave(ctx); err != nil {
 		h.m.log.Warn("cannot tell the other manager that this one stops", "err", err)
 	}
 }
@@ -176,7 +175,7 @@ func (h *fenceHost) VoteNeed() rule.Need {
 	if !h.vote.Load() || h.replica() == nil {
 		return rule.Need{}
 	}
-	return h.register.FenceNeed(private.Key{})
+	return h.register.FenceNeed()
 }
 
 // VerifyLeader implements [fencing.Cluster].
@@ -193,11 +192,11 @@ func (h *fenceHost) Begin() func(context.Context) {
 	if !h.vote.Load() {
 		return func(context.Context) {}
 	}
-	instances := h.register.PeerInstances(private.Key{})
+	instances := h.register.PeerInstances()
 	return func(ctx context.Context) {
-		h.register.PeerEnded(ctx, private.Key{}, instances...)
+		h.register.PeerEnded(ctx, instances...)
 		if s := h.replica(); s != nil && h.register.Apart() != nil {
-			if err := s.raft.PeerFenced(private.Key{}); err != nil {
+			if err := s.raft.PeerFenced(); err != nil {
 				h.m.log.Info("the election waits for its timeout", "err", err)
 			}
 		}

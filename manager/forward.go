@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -123,13 +122,13 @@ func (s clusterService) Applied(ctx context.Context, id command.ID) bool {
 	if err != nil {
 		return false
 	}
-	applied, err := ses.store.Remembered(ctx, private.Key{}, id)
+	applied, err := ses.store.Remembered(ctx, id)
 	return err == nil && applied
 }
 
 func (s clusterService) ClusterVersion() (v clusterversion.Version) {
 	if ses, err := s.m.session(); err == nil {
-		v = ses.machine.Version(private.Key{})
+		v = ses.machine.Version()
 	}
 	return v
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/finding"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/catalog"
 )
@@ -27,7 +26,7 @@ func (s clusterService) AwaitFounding(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
-	if ses.raft.AwaitFounding(ctx, private.Key{}) == nil {
+	if ses.raft.AwaitFounding(ctx) == nil {
 		return nil
 	}
 	if _, known := ses.raft.Leader(); known {

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -49,7 +48,7 @@ func (s service) definedGroups(ctx context.Context) (list []futago.GroupStatus, 
 	for i := 0; unheard != nil && i < len(list); i++ {
 		list[i].ProblemFact = groupfact.HostsUnknown.New(fact.Of(unheard))
 		list[i].Problem = fact.Text(list[i].ProblemFact)
-		groups.Describe(private.Key{}, &list[i])
+		groups.Describe(&list[i])
 	}
 	return list, err
 }
@@ -106,15 +105,15 @@ func (s service) OperateGroup(ctx context.Context, a httpapi.Actor, name string,
 		g = pair.Resolve(g)
 		if w.Verb == futago.GroupVerbStop {
 			hosts, err := ses.groupHosts(ctx)
-			if err := cmp.Or(err, groups.RefuseStop(private.Key{}, &g, &state, hosts)); err != nil {
+			if err := cmp.Or(err, groups.RefuseStop(&g, &state, hosts)); err != nil {
 				return nil, err
 			}
 		}
-		current := ses.machine.Version(private.Key{}) >= clusterversion.V6
+		current := ses.machine.Version() >= clusterversion.V6
 		state.Awaits = state.Awaits && current // an older apply would keep the wait after a stop
 		next, err := groups.Operate(g, state, w, a.Name, s.m.now())
 		if current {
-			next = groups.ObserveBeforeRelease(private.Key{}, state, next)
+			next = groups.ObserveBeforeRelease(state, next)
 		}
 		report := groupfact.Report.New(name, next.WhyFact)
 		return &command.StepGroup{State: next, Reports: []string{next.Why}, Facts: []*futago.Fact{report}}, err
@@ -161,7 +160,7 @@ func endWaitFor(ctx context.Context, ses *session, group string, off futago.Memb
 		return nil, err
 	}
 	for _, h := range list {
-		next, awaited := groups.ConfirmOff(private.Key{}, h, off)
+		next, awaited := groups.ConfirmOff(h, off)
 		if awaited && h.Pair == g.Pair {
 			why := groupfact.HostConfirmedOff.New(by)
 			return &command.StepGroupHost{State: next, Reports: []string{fact.Text(why)}, Facts: []*futago.Fact{groupfact.HostReport.New(off, why)}}, nil

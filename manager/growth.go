@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/fact/finding"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
@@ -24,15 +23,15 @@ func openLocalRegister(own *ownRegister) (thirdvote.Opened, error) {
 	if own.err != nil {
 		return nil, own.err
 	}
-	return localRegister{own.OwnCopy(private.Key{})}, nil
+	return localRegister{own.OwnCopy()}, nil
 }
 
 // moveAlone moves the third vote if no second manager has joined, and reports whether that is so.
 func moveAlone(ctx context.Context, m *Manager, s *session, to registers.Choice) (alone bool, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()
-	return m.admission.WhileAlone(private.Key{}, func() error {
-		return s.raft.MoveRegisterAlone(ctx, private.Key{}, to.Encode())
+	return m.admission.WhileAlone(func() error {
+		return s.raft.MoveRegisterAlone(ctx, to.Encode())
 	})
 }
 

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/internal/failover/guest"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/guests"
 )
 
@@ -30,7 +29,7 @@ func (m *Manager) reportGuests(ctx context.Context, h guests.Host, r guest.Repor
 
 // reportAgentGuests takes the report of an agent on a hypervisor.
 func reportAgentGuests(ctx context.Context, s service, a futago.Agent, r guest.Report) (guest.Reply, error) {
-	nodes, _, err := s.m.agents.Monitored(private.Key{}).Served(a)
+	nodes, _, err := s.m.agents.Monitored().Served(a)
 	if err != nil {
 		return guest.Reply{}, s.ofLeader(err)
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/subject"
@@ -86,7 +85,7 @@ func (s service) addTrigger(ctx context.Context, add *batch.Addition, added *bat
 	if futago.CodeOf(err) == futago.CodeNotFound {
 		doc, err := json.Marshal(t)
 		request.Along = []resource.Objects{{Kind: kinds.Triggers, Set: []json.RawMessage{doc}}}
-		added.Next, _ = x.Outlook(private.Key{}, futago.TriggerState{}, s.m.now())
+		added.Next, _ = x.Outlook(futago.TriggerState{}, s.m.now())
 		return err
 	}
 	added.Disabled, stored.Disabled, stored.Revision = stored.Disabled, false, 0
@@ -95,7 +94,7 @@ func (s service) addTrigger(ctx context.Context, add *batch.Addition, added *bat
 			WithAction("change it with futago trigger edit %[1]s, and its job with futago job edit %[1]s", t.Name)
 	}
 	if !added.Disabled {
-		added.Next, _ = x.Outlook(private.Key{}, futago.TriggerState{}, s.m.now())
+		added.Next, _ = x.Outlook(futago.TriggerState{}, s.m.now())
 	}
 	return err
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/kinds"
 )
 
@@ -34,7 +33,7 @@ func (s service) overlapWarnings(ctx context.Context, w *surroundings, set []fut
 	if err != nil {
 		return nil, err
 	}
-	stored, err := kinds.TriggersOf(ctx, ses.store.Records(private.Key{}), w.units)
+	stored, err := kinds.TriggersOf(ctx, ses.store.Records(), w.units)
 	isSet := func(t futago.Trigger) bool {
 		return slices.ContainsFunc(set, func(other futago.Trigger) bool { return other.Name == t.Name })
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/backups"
 	"github.com/futago/futago/manager/internal/balancer"
 	"github.com/futago/futago/manager/internal/clusteralerts"
@@ -59,7 +58,7 @@ func (m *Manager) windDown(ctx context.Context) {
 
 // taskHost returns what the leader tasks need from this manager.
 func (m *Manager) taskHost(term raftfsm.Reign) leader.Host {
-	timers, agents := m.cfg.Timing.Timers(), m.agents.Monitored(private.Key{})
+	timers, agents := m.cfg.Timing.Timers(), m.agents.Monitored()
 	h := leader.Host{
 		Env: m.taskEnv(), Term: term.Term, Keys: m.dir.Keys(), Metrics: m.registry, Agents: agents,
 		Scheduler: m.jobScheduler(), Courier: m.courier(), Audit: m.trail.Add,
@@ -82,15 +81,15 @@ func (m *Manager) taskHost(term raftfsm.Reign) leader.Host {
 		Term: term, Lease: timers.Groups(), PollTimeout: timers.GroupsHold(), NotLeader: m.notLeading,
 		Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths },
 		Host:  func() futago.HostStatus { return m.tether.host().Host }, MovesPerHour: m.cfg.Controller.SwitchesPerHour,
-		AgentIssuer: m.agentCA.PublicKey(private.Key{}),
+		AgentIssuer: m.agentCA.PublicKey(),
 		Fencer:      m.fence.Fencer, FenceVote: m.fence.voteHistory,
 		Quorum:   func() groupdef.Quorum { return quorumOf(m) },
 		Takeover: takeover.ForGroups(m.dir.Path()), ForgetTakeover: func() error { return takeover.ForgetGroups(m.dir.Path()) },
 	}
 	h.ClusterAlerts = clusteralerts.Runner{
 		Status: m.status, PeerLost: m.fence.Lost,
-		Conflicts:   func() (map[futago.FacilityID]string, bool) { return m.agents.Conflicts(private.Key{}) },
-		AgentClocks: func() map[string]time.Duration { return m.agents.Skews(private.Key{}) },
+		Conflicts:   func() (map[futago.FacilityID]string, bool) { return m.agents.Conflicts() },
+		AgentClocks: func() map[string]time.Duration { return m.agents.Skews() },
 	}
 	h.JobAlerts = jobalerts.Runner{
 		Connected: func(node futago.FacilityID) bool {

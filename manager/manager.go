@@ -26,7 +26,6 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/host/dial"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/catalog"
@@ -140,7 +139,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 	}
 	m := &Manager{
 		cfg: o.Config, log: o.Logger, registry: o.Registry, startedAt: o.Now(),
-		state: stateStarting, closing: make(chan struct{}), budget: catalog.NewBudget(memlimit.Capacity(private.Key{})), editing: make(chan struct{}, 1),
+		state: stateStarting, closing: make(chan struct{}), budget: catalog.NewBudget(memlimit.Capacity()), editing: make(chan struct{}, 1),
 	}
 	m.endpoint = watchEndpoint()
 	m.clock = newClock(m, o.Now)
@@ -170,7 +169,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 	}
 	m.onClose("member link", m.link.Close)
 	m.book = dial.Open(m.dir.Path(dial.File))
-	m.link.UseBook(private.Key{}, m.book)
+	m.link.UseBook(m.book)
 	m.link.SetFurther(m.node.Member.Peer(), m.cfg.Controller.PeerHosts())
 	m.services = newServices(m)
 	m.handlePeers()
@@ -180,7 +179,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 		m.link.SetAddress(id, a.Cluster)
 		m.log.Info("member joined", "joined", string(id), "cluster_address", a.Cluster)
 	})
-	m.admission.Bequeath(private.Key{}, &m.cfg)
+	m.admission.Bequeath(&m.cfg)
 	m.trail = access.NewTrail(m.node.Member)
 	m.reports = newReporter(m)
 	m.tether = newTether(m, o.Control)

@@ -7,7 +7,6 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -19,7 +18,7 @@ func errNoGroupHost(id futago.MemberID) error {
 func maintainNode(ctx context.Context, s service, a httpapi.Actor, id futago.MemberID, work *futago.Maintenance) error {
 	active := func(h futago.GroupHostState) bool { return h.Maintenance != nil && h.Maintenance.Active(s.m.now()) }
 	return s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
-		site, err := ses.store.GroupSite(ctx, private.Key{})
+		site, err := ses.store.GroupSite(ctx)
 		if err != nil {
 			return nil, err
 		}

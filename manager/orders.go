@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/runsecrets"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -45,12 +44,12 @@ func (r roster) Rival(a futago.Agent, node futago.FacilityID) (rival futago.Agen
 	if err != nil {
 		return rival, true
 	}
-	x := s.machine.Index(private.Key{})
-	return s.machine.FindAgent(private.Key{}, func(other *futago.Agent) bool {
+	x := s.machine.Index()
+	return s.machine.FindAgent(func(other *futago.Agent) bool {
 		if len(other.Facilities) > 0 {
 			return other.ID != a.ID && slices.Contains(other.Facilities, node)
 		}
-		return slices.Contains(x.MayServe(private.Key{}, other, nil), node)
+		return slices.Contains(x.MayServe(other, nil), node)
 	})
 }
 
@@ -60,7 +59,7 @@ func (r roster) AgentsFor(node futago.FacilityID) []futago.Agent {
 	if err != nil {
 		return nil
 	}
-	return s.machine.AgentsFor(private.Key{}, node)
+	return s.machine.AgentsFor(node)
 }
 
 // orders is what the log has for agents, and where their reports go.
@@ -290,7 +289,7 @@ func (m *Manager) tellOf(ctx context.Context, ses *session) {
 	for missed := uint64(0); ; {
 		before := enrolled
 		if enrolled = ses.machine.Enrolled(); enrolled < before {
-			m.agents.Prune(private.Key{}, func(id string) bool {
+			m.agents.Prune(func(id string) bool {
 				_, ok := ses.machine.Agent(id)
 				return ok
 			})
@@ -299,7 +298,7 @@ func (m *Manager) tellOf(ctx context.Context, ses *session) {
 			room = steps
 			m.room.setAgents(steps * roomStep)
 		}
-		tokens := ses.machine.AgentsForRevision(private.Key{})
+		tokens := ses.machine.AgentsForRevision()
 		if x, err := ses.repository(ctx); err != nil {
 			m.log.Warn("cannot notify agents of changed nodes", "err", err)
 		} else if x != known || tokens != knownTokens {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -17,7 +16,7 @@ const (
 // indexOutcomes keeps the job report fast, until ctx is done.
 func indexOutcomes(ctx context.Context, env task.Env, r *task.Replica) {
 	for sleep(ctx, outcomesDelay); ctx.Err() == nil; sleep(ctx, outcomesInterval) {
-		err := r.Store.IndexOutcomes(ctx, private.Key{})
+		err := r.Store.IndexOutcomes(ctx)
 		if err != nil && ctx.Err() == nil {
 			env.Log.Warn("the results of job sessions cannot be indexed", "err", err)
 		}

@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm"
 )
 
@@ -38,7 +37,7 @@ func Ask(ctx context.Context, d *link.Dialer, id futago.MemberID) (r Reply, err 
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	if r.Hello, err = raftfsm.Ask(ctx, d, id); err != nil {
-		r.OtherCluster = cluster.IsOtherCluster(private.Key{}, err)
+		r.OtherCluster = cluster.IsOtherCluster(err)
 		code := futago.CodeUnavailable
 		if refusedBy(err) {
 			code = futago.CodeUnauthorized
@@ -63,7 +62,7 @@ type tokenAnswer struct {
 func AskJoinToken(ctx context.Context, d *link.Dialer, from futago.MemberID) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
-	a, err := link.Post[tokenAnswer](ctx, private.Key{}, d, from, peerJoinToken, nil)
+	a, err := link.Post[tokenAnswer](ctx, d, from, peerJoinToken, nil)
 	if err != nil {
 		return "", err
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/repository"
 )
 
@@ -38,7 +37,7 @@ func (s service) registerHost(ctx context.Context, p futago.AgentPoll) (futago.F
 
 // classifyNodes gives an agent's platform to its nodes that have none. After a failure, the next poll repeats it.
 func classifyNodes(s service, a futago.Agent, p futago.AgentPoll) {
-	nodes := s.m.agents.Unclassified(private.Key{}, a, p)
+	nodes := s.m.agents.Unclassified(a, p)
 	if len(nodes) == 0 {
 		return
 	}
@@ -48,7 +47,7 @@ func classifyNodes(s service, a futago.Agent, p futago.AgentPoll) {
 		_, err := s.ChangeRepository(ctx, httpapi.Actor{Name: "registration", Proposal: newProposalID()}, func(e *repository.Edit) error {
 			for _, p := range polls {
 				for _, id := range p.Facilities {
-					e.Classify(private.Key{}, id, p.Platform)
+					e.Classify(id, p.Platform)
 				}
 			}
 			return nil

@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/subject"
@@ -17,7 +16,7 @@ import (
 
 // repository returns the index of the nodes and scopes as of the last commit.
 func (s *session) repository(context.Context) (*repository.Index, error) {
-	return s.machine.Index(private.Key{}), nil
+	return s.machine.Index(), nil
 }
 
 // origins returns what is from some nodes and scopes.

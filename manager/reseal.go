@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/subject"
@@ -61,7 +60,7 @@ func resealed[T any](p *resealPass, v T) (out T, changed bool, failed error) {
 		return v, false, err
 	}
 	after := sealedSecret.ReplaceAllFunc(before, func(old []byte) []byte {
-		s, err := p.m.dir.Keys().Reseal(private.Key{}, futago.Secret(old))
+		s, err := p.m.dir.Keys().Reseal(futago.Secret(old))
 		failed = errors.Join(failed, err)
 		return []byte(s.Reveal())
 	})
@@ -138,7 +137,7 @@ func (p *resealPass) nodes(ctx context.Context) error {
 			}
 		}
 		if current, err = resealEach(p, current); err == nil && len(current) > 0 {
-			err = service{p.m}.propose(ctx, &command.ChangeRepository{Revision: x.Revision(private.Key{}), Change: futago.RepositoryChange{Nodes: current}}, p.actor())
+			err = service{p.m}.propose(ctx, &command.ChangeRepository{Revision: x.Revision(), Change: futago.RepositoryChange{Nodes: current}}, p.actor())
 		}
 		if err != nil && futago.CodeOf(err) != futago.CodeConflict {
 			return err

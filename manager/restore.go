@@ -17,7 +17,6 @@ import (
 	"github.com/futago/futago/backup"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/isolation"
@@ -182,7 +181,7 @@ func (o *RestoreOptions) fill(ctx context.Context, d *cluster.Dir) (err error) {
 		return err
 	}
 	adoption := store.Options{Path: path, ClusterID: d.Node().ClusterID, Version: version.Number, Logger: o.Logger}
-	applied, err := store.AdoptNoting(ctx, private.Key{}, adoption, o.NoteDevice)
+	applied, err := store.Adopt(ctx, adoption, o.NoteDevice)
 	if err != nil {
 		return err
 	}

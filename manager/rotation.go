@@ -9,7 +9,6 @@ import (
 	"net/http"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/keyring"
 	"github.com/futago/futago/internal/site/subject"
@@ -18,7 +17,7 @@ import (
 // peerKeys is where members exchange their rotated keys.
 const peerKeys = "/peer/v1/keys"
 
-func (m *Manager) keyring() *keyring.Ring { return m.dir.Keys().Ring(private.Key{}) }
+func (m *Manager) keyring() *keyring.Ring { return m.dir.Keys().Ring() }
 
 func (s clusterService) SecretKey() keyring.SecretKey {
 	key, _ := s.m.keyring().Current()

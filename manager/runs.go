@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/limits"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/runsecrets"
 	"github.com/futago/futago/raftfsm/command"
@@ -72,7 +71,7 @@ func (s service) StopRuns(ctx context.Context, a httpapi.Actor, name string, for
 	}
 	q := futago.RunQuery{Batch: name, Limit: stopLimit}
 	page, err := ses.store.Runs(ctx, q)
-	if err == nil && (page.Next == 0 || ses.machine.Version(private.Key{}) < clusterversion.V2) {
+	if err == nil && (page.Next == 0 || ses.machine.Version() < clusterversion.V2) {
 		return s.propose(ctx, &command.StopRuns{Name: name, Force: force}, a)
 	}
 	for ; err == nil && len(page.Runs) > 0; page, err = ses.store.Runs(ctx, q) {

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/failover/fence/rule"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/task"
@@ -72,7 +71,7 @@ func (s service) Events(ctx context.Context, q futago.EventQuery) (futago.EventP
 	if err != nil {
 		return page, err
 	}
-	page.Reading = text.Parse(q.Text).Reading(private.Key{})
+	page.Reading = text.Parse(q.Text).Reading()
 	return page, ses.locate(ctx, page.Events)
 }
 
@@ -285,12 +284,12 @@ func (s service) Tokens(ctx context.Context) ([]futago.Token, error) {
 }
 
 // FindTokens answers from memory, so that creating a token does not read all the others.
-func (s service) FindTokens(key private.Key, limit int, matches func(*futago.Token) bool) ([]futago.Token, error) {
+func (s service) FindTokens(limit int, matches func(*futago.Token) bool) ([]futago.Token, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
 	}
-	return ses.machine.FindTokens(key, limit, matches), nil
+	return ses.machine.FindTokens(limit, matches), nil
 }
 
 // Token answers from memory: most requests ask for one.

@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/failover/single"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/manager/internal/expiry"
@@ -67,7 +66,7 @@ func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s.search.UseNames(private.Key{}, func(ctx context.Context) (*mib.Table, error) { return m.services.Alerts.Names(ctx) })
+	s.search.UseNames(func(ctx context.Context) (*mib.Table, error) { return m.services.Alerts.Names(ctx) })
 	s.machine, err = machine.Open(ctx, s.store, machine.Options{Logger: m.log})
 	if err != nil {
 		return nil, err
@@ -75,12 +74,12 @@ func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
 	if s.skipped, err = applyfault.Skipped(m.dir.Path()); err != nil {
 		return nil, err
 	}
-	s.machine.Skip(private.Key{}, s.skipped)
+	s.machine.Skip(s.skipped)
 	cfg := raftfsm.Config{
 		Dir: m.dir, Link: m.link, Timing: m.timing(), Store: s.store, Machine: s.machine, Logger: m.log,
 		LocalStatus: func() any { return m.localStatus() }, Now: m.now, KeepLog: int64(m.cfg.Log.Keep),
 	}
-	cfg.FoundWith(private.Key{}, m.initialDocuments)
+	cfg.FoundWith(m.initialDocuments)
 	cfg.OnLeader, cfg.OnActing, cfg.OnLost = m.tether.now, m.acts, m.lost
 	if m.node.ThirdVote == cluster.ThirdVoteRegister {
 		vote, reg, err := m.register()
@@ -289,7 +288,7 @@ func (m *Manager) runSession(ctx context.Context) error {
 	m.gateIntake(s)
 	process := ctx
 	sieve := rules.NewSieve(m.taskEnv(), s.replica)
-	s.raft.SieveBatches(private.Key{}, func(b *command.TrapBatch) { sieve.Apply(process, b) })
+	s.raft.SieveBatches(func(b *command.TrapBatch) { sieve.Apply(process, b) })
 	m.setSession(s)
 	defer func() { //nolint:contextcheck // the end has its own time
 		m.setSession(nil)

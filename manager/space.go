@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/host/reserve"
-	"github.com/futago/futago/internal/private"
 )
 
 // freeBytes is the room that an ordinary user has on dir's file system.
@@ -137,7 +136,7 @@ func (m *Manager) describeSpace(l *local) {
 func (m *Manager) gateIntake(s *session) {
 	var l local
 	m.describeSpace(&l)
-	s.raft.PauseIntake(private.Key{}, l.IntakePaused)
+	s.raft.PauseIntake(l.IntakePaused)
 	if lead := m.leadership.Load(); lead != nil {
 		lead.Monitors.PauseLogs(l.IntakePaused)
 		lead.Samples.Pause(l.IntakePaused)

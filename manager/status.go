@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/fence/rule"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/memlimit"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
@@ -28,14 +27,14 @@ func (m *Manager) localStatus() local {
 	m.mu.Unlock()
 	l := local{Members: m.dir.Node().Members, Gave: m.given(), Reached: reached, Keyring: m.keyring().Digest(), LocalStatus: futago.LocalStatus{
 		Version: version.String(), Supports: clusterversion.Supported, StartedAt: m.startedAt, State: state,
-		DatabaseBytes: m.databaseBytes(), MemoryBytes: memlimit.Capacity(private.Key{}), Queues: []futago.QueueStatus{m.reports.status()},
+		DatabaseBytes: m.databaseBytes(), MemoryBytes: memlimit.Capacity(), Queues: []futago.QueueStatus{m.reports.status()},
 	}}
 	if m.diary != nil {
 		depth, limit, dropped := m.diary.Queue()
 		l.Queues = append(l.Queues, futago.QueueStatus{Name: "diary", Depth: uint64(depth), Limit: uint64(limit), Dropped: dropped})
 	}
 	if m.api != nil {
-		l.Queues = append(l.Queues, m.api.api.Streams(private.Key{}))
+		l.Queues = append(l.Queues, m.api.api.Streams())
 	}
 	if m.transfers != nil {
 		l.Transfers = m.transfers.Status()
@@ -167,7 +166,7 @@ func (m *Manager) members(ctx context.Context) futago.ClusterStatus {
 		if list, err := s.store.Switches(ctx, 0, 1); err == nil && len(list) > 0 {
 			st.LastSwitch = &list[0]
 		}
-		st.ClusterVersion = s.machine.Version(private.Key{})
+		st.ClusterVersion = s.machine.Version()
 		compare(&st, s, answers)
 	}
 	return st

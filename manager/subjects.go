@@ -7,7 +7,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/failover/guest"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/subject"
@@ -34,7 +33,7 @@ func newServices(m *Manager) *serve.Services {
 
 		AwaitLeader: func(ctx context.Context) error { return awaitCurrent(ctx, m) },
 		Logs:        func() *logs.Store { return m.logs },
-		AgentSkew:   func(id string) time.Duration { return m.agents.Skew(private.Key{}, id) },
+		AgentSkew:   func(id string) time.Duration { return m.agents.Skew(id) },
 		Term: func() *leader.Term {
 			l := m.leadership.Load()
 			if l == nil {

@@ -18,7 +18,6 @@ import (
 	"github.com/futago/futago/internal/failover/selfcheck"
 	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/host/runstate"
-	"github.com/futago/futago/internal/private"
 )
 
 // tether is this manager's end of the link to the controller that started it. It
@@ -127,7 +126,7 @@ func (t *tether) beat(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-every.C:
-			every.Reset(beat.Until(pulse.Next(private.Key{}, t.m.node.Member, interval)))
+			every.Reset(beat.Until(pulse.Next(t.m.node.Member, interval)))
 			switch hung := t.hung(); {
 			case hung && lives == nil:
 				back := make(chan struct{})

@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -137,7 +136,7 @@ func (s service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 			st.Problem = err.Error()
 		}
 		if x != nil {
-			st.Next, st.Warnings = x.Outlook(private.Key{}, state, s.m.now())
+			st.Next, st.Warnings = x.Outlook(state, s.m.now())
 			st.Warnings = append(st.Warnings, earlyClocks(x, w.units, s.m.now())...)
 		}
 		st.Problem = cmp.Or(st.Problem, w.ended(t, cmp.Or(st.Next, s.m.now())))
@@ -168,7 +167,7 @@ func earlyClocks(x *triggers.Trigger, units []futago.JobUnit, now time.Time) (li
 	if i < 0 {
 		return nil
 	}
-	for _, f := range x.EarlyClocks(private.Key{}, &units[i], now) {
+	for _, f := range x.EarlyClocks(&units[i], now) {
 		list = append(list, fact.Text(f))
 	}
 	return list
@@ -180,7 +179,7 @@ func (s service) scheduleDoubts(ctx context.Context, units []futago.JobUnit) (li
 	if err != nil {
 		return nil, err
 	}
-	records := ses.store.Records(private.Key{})
+	records := ses.store.Records()
 	all, errTriggers := kinds.TriggersOf(ctx, records, units)
 	if len(all) == 0 {
 		return nil, errTriggers
@@ -307,7 +306,7 @@ func (s service) PlanTriggers(ctx context.Context, from, until time.Time) (p fut
 			continue // it starts nothing, and futago triggers says why
 		}
 		state := serve.TriggerState(states, t.Name)
-		for _, start := range x.Starts(private.Key{}, state, from, until, cmp.Or(limit.Each, maxPlan+1)) {
+		for _, start := range x.Starts(state, from, until, cmp.Or(limit.Each, maxPlan+1)) {
 			at := cmp.Or(start.Due, start.At)
 			if problem != nil {
 				start.Problem = problem.Error()
@@ -351,7 +350,7 @@ func (w *surroundings) warnOfEdit(ctx context.Context, before, next futago.Trigg
 	if u == nil {
 		return
 	}
-	for _, text := range x.Warnings(private.Key{}, old, u, now) {
+	for _, text := range x.Warnings(old, u, now) {
 		request := resource.RequestOf(ctx)
 		request.Notes = append(request.Notes, "trigger "+next.Name+": "+text)
 	}

@@ -8,13 +8,11 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // Capacity returns the memory that this process may use: the smallest of the host's memory,
 // the limits of its cgroup, its resource limits and GOMEMLIMIT.
-func Capacity(private.Key) int64 { return usable() }
+func Capacity() int64 { return usable() }
 
 var usable = sync.OnceValue(func() int64 {
 	if os.Getenv("GOMEMLIMIT") != "" {

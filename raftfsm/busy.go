@@ -5,8 +5,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // Busy is what this member does that may hang with its disk: when it began, zero
@@ -21,7 +19,7 @@ type Busy struct {
 
 // Busy returns what is under way now. It never waits.
 func (n *Node) Busy() Busy {
-	steps := n.machine.Progress(private.Key{})
+	steps := n.machine.Progress()
 	return Busy{Writing: n.logs.writing.since(), Applying: n.fsm.progress.since(n.fsm.applying.since(), steps)}
 }
 

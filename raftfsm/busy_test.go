@@ -9,7 +9,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
@@ -50,7 +49,7 @@ func (r *rig) idleLeader() *member {
 	r.t.Helper()
 	r.steady()
 	a := r.members["a"]
-	wait(r.t, "the newest cluster version", func() bool { return a.mach.Version(private.Key{}) == clusterversion.Supported })
+	wait(r.t, "the newest cluster version", func() bool { return a.mach.Version() == clusterversion.Supported })
 	return a
 }
 

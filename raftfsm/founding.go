@@ -9,7 +9,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
@@ -28,12 +27,9 @@ const (
 )
 
 // FoundWith sets the source of a new cluster's initial documents. It is called only if [Open] creates the cluster.
-func (c *Config) FoundWith(_ private.Key, documents func() (record.Batch, error)) {
+func (c *Config) FoundWith(documents func() (record.Batch, error)) {
 	c.initialDocuments = documents
 }
-
-// Founded reports whether this replica created its cluster, which then has no older history.
-func (n *Node) Founded(private.Key) bool { return n.founded }
 
 // bootstrap writes the founding entries into an empty log. Only the founder's first
 // directory does, and the other members receive them from the leader.
@@ -49,7 +45,6 @@ func (n *Node) bootstrap(node cluster.Node, conf *raft.Config, trans raft.Transp
 	if err != nil {
 		return err
 	}
-	n.founded = true
 	return raft.BootstrapCluster(conf, foundingLog{n.logs, commands}, n.logs, n.snapshots, trans, voters())
 }
 
@@ -98,7 +93,7 @@ func (l foundingLog) StoreLog(first *raft.Log) error {
 
 // AwaitFounding waits until this member has applied the founding entries. Until then its database is
 // empty and at cluster version 1, which is not a state of the cluster. The error is CodeUnavailable.
-func (n *Node) AwaitFounding(ctx context.Context, _ private.Key) error {
+func (n *Node) AwaitFounding(ctx context.Context) error {
 	for n.machine.Applied().Index < lastFoundingIndex {
 		// The log may have fewer founding entries, but the first commit covers all that it has.
 		if commit := n.raft.CommitIndex(); commit > 0 {

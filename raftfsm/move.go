@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // MoveRegister has both managers use the register at another address, while they
@@ -18,9 +17,9 @@ func (n *Node) MoveRegister(ctx context.Context, address string) error {
 }
 
 // MoveRegisterAlone is MoveRegister before a second manager has joined; see [thirdvote.Voter.MoveAlone].
-func (n *Node) MoveRegisterAlone(ctx context.Context, key private.Key, address string) error {
+func (n *Node) MoveRegisterAlone(ctx context.Context, address string) error {
 	if n.voter == nil {
 		return n.MoveRegister(ctx, address)
 	}
-	return n.voter.MoveAlone(ctx, key, address)
+	return n.voter.MoveAlone(ctx, address)
 }

@@ -78,8 +78,7 @@ type Node struct {
 	voter     *thirdvote.Voter // nil for the manager kind
 	peers     map[futago.MemberID]*peer
 
-	founded bool                       // this process has created the cluster
-	off     struct{ VersionGate bool } // see package rulesoff
+	off struct{ VersionGate bool } // see package rulesoff
 
 	compactMu sync.Mutex // guards compactor and the order of local batches
 	compactor *forward.Compactor

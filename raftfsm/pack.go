@@ -3,7 +3,6 @@ package raftfsm
 import (
 	"sync"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
@@ -38,7 +37,7 @@ type waitingProposal struct {
 
 // submitProposal is submitLocal for an entry whose order among others does not matter.
 func (n *Node) submitProposal(data []byte) *localFuture {
-	if len(data) > packBytes/8 || !machine.Packable(private.Key{}, command.Type(data[0])) || n.machine.Version(private.Key{}) < clusterversion.V3 {
+	if len(data) > packBytes/8 || !machine.Packable(command.Type(data[0])) || n.machine.Version() < clusterversion.V3 {
 		return n.submitLocal(data, nil)
 	}
 	return n.packer.add(data)
@@ -81,7 +80,7 @@ func (p *packer) send() {
 		for i, w := range parts {
 			w.future.res, w.future.err = outcome.res, outcome.err
 			if len(parts) > 1 && outcome.err == nil {
-				w.future.res = outcome.res.Part(private.Key{}, i)
+				w.future.res = outcome.res.Part(i)
 			}
 			close(w.future.done)
 		}

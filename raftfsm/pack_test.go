@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
@@ -20,7 +19,7 @@ func TestPack_ConcurrentProposals(t *testing.T) {
 	r := newRig(t, registertest.New())
 	r.steady()
 	leader := r.leader()
-	wait(t, "the cluster version", func() bool { return leader.mach.Version(private.Key{}) >= clusterversion.V3 })
+	wait(t, "the cluster version", func() bool { return leader.mach.Version() >= clusterversion.V3 })
 	var wg sync.WaitGroup
 	var entries sync.Map
 	for i := range proposals {

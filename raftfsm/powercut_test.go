@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	payload "github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/samples"
@@ -63,7 +62,7 @@ func TestPowerCutLosesNoSamples(t *testing.T) {
 	start()
 	for _, m := range r.members {
 		require(t, "the samples on "+string(m.id), func() bool {
-			list, err := m.store.Samples(private.Key{}).Batches(t.Context(), 0, samples.MaxBytes)
+			list, err := m.store.Samples().Batches(t.Context(), 0, samples.MaxBytes)
 			return err == nil && len(list) == batches && bytes.Equal(list[batches-1].Data, data)
 		})
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/intake/stream"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/trap/pairing"
 	"github.com/futago/futago/internal/trap/trapblock"
@@ -16,10 +15,10 @@ import (
 )
 
 // PauseIntake makes a leader refuse or accept traps.
-func (n *Node) PauseIntake(_ private.Key, paused bool) { n.paused.Store(paused) }
+func (n *Node) PauseIntake(paused bool) { n.paused.Store(paused) }
 
 // SieveBatches has a leader pass each batch to sieve, which may mark copies as discarded.
-func (n *Node) SieveBatches(_ private.Key, sieve func(*command.TrapBatch)) { n.sieve.Store(&sieve) }
+func (n *Node) SieveBatches(sieve func(*command.TrapBatch)) { n.sieve.Store(&sieve) }
 
 // SubmitBatch gives a batch to this member's Raft, which must lead. Batches
 // submitted by one goroutine are proposed in that order. Unlike Propose it does not
@@ -57,7 +56,7 @@ func (n *Node) SubmitBatch(b *command.TrapBatch) *stream.Future {
 // omitBodies shrinks the bodies that are expected to pair. Pairing needs a stub of each at
 // cluster version 2, and later its claim.
 func (n *Node) omitBodies(b *command.TrapBatch) {
-	version := n.machine.Version(private.Key{})
+	version := n.machine.Version()
 	if version >= clusterversion.V3 {
 		pairing.AddClaims(b)
 		n.compactor.Compact(n.raft.CurrentTerm(), b)
@@ -89,7 +88,7 @@ func (n *Node) serveTraps(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		wg.Go(func() { stream.ServeBorrowed(ctx, private.Key{}, c, n.acceptBatch) })
+		wg.Go(func() { stream.Serve(ctx, c, n.acceptBatch) })
 	}
 }
 
@@ -107,6 +106,6 @@ func (n *Node) acceptBatch(data []byte) *stream.Future {
 	if !ok {
 		return stream.Failed(futago.Errorf(futago.CodeInvalid, "the trap stream takes trap batches, not %s", e.EntryType()))
 	}
-	defer command.Recycle(private.Key{}, b) // the log gets its own encoding
+	defer command.Recycle(b) // the log gets its own encoding
 	return n.SubmitBatch(b)
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
@@ -19,15 +18,15 @@ const versionInterval = time.Second
 
 // admit refuses a proposal that some member could not apply.
 func (n *Node) admit(ctx context.Context, p command.Proposal) error {
-	if err := n.AwaitFounding(ctx, private.Key{}); err != nil {
+	if err := n.AwaitFounding(ctx); err != nil {
 		return err
 	}
-	have := n.machine.Version(private.Key{})
+	have := n.machine.Version()
 	if have == clusterversion.Supported {
 		return nil
 	}
 	if have < clusterversion.V4 {
-		command.DropFacts(private.Key{}, p)
+		command.DropFacts(p)
 	}
 	if need := clusterversion.Needed(p); need > have {
 		return n.raiseVersion(ctx, need)
@@ -39,7 +38,7 @@ func (n *Node) admit(ctx context.Context, p command.Proposal) error {
 // members have been upgraded.
 func (n *Node) followVersions(ctx context.Context) {
 	for {
-		have := n.machine.Version(private.Key{})
+		have := n.machine.Version()
 		if have >= clusterversion.Supported {
 			return
 		}

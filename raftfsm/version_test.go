@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	payload "github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
@@ -24,7 +23,7 @@ func TestVersion_NewCluster(t *testing.T) {
 	r := newRig(t, registertest.New())
 	a := r.start(futago.MemberA)
 	r.propose(a, user(1, "old entry type"))
-	if v := a.mach.Version(private.Key{}); v != clusterversion.Supported {
+	if v := a.mach.Version(); v != clusterversion.Supported {
 		t.Errorf("a new cluster is at version %d", v)
 	}
 }
@@ -35,7 +34,7 @@ func TestFounding_SurvivesRestartAndAnotherLeader(t *testing.T) {
 	r := newRig(t, nil)
 	calls := 0
 	r.configure = func(c *raftfsm.Config) {
-		c.FoundWith(private.Key{}, func() (record.Batch, error) {
+		c.FoundWith(func() (record.Batch, error) {
 			calls++
 			b := record.Batch{Sequence: record.Configuration}
 			err := notes.Put(&b, "first", "founded")
@@ -53,8 +52,8 @@ func TestFounding_SurvivesRestartAndAnotherLeader(t *testing.T) {
 		return b.node.Acting()
 	})
 	for _, m := range []*member{a, b} {
-		note, _, err := notes.Get(t.Context(), m.store.Records(private.Key{}), "first")
-		v := m.mach.Version(private.Key{})
+		note, _, err := notes.Get(t.Context(), m.store.Records(), "first")
+		v := m.mach.Version()
 		if err != nil || note != "founded" || v != clusterversion.Supported {
 			t.Errorf("%s has %q at version %d: %v", m.id, note, v, err)
 		}
@@ -78,6 +77,6 @@ func TestVersion_WaitsForAllMembers(t *testing.T) {
 		}
 	}
 	w := r.start(futago.MemberW)
-	wait(t, "the raised version", func() bool { return w.mach.Version(private.Key{}) == clusterversion.Supported })
+	wait(t, "the raised version", func() bool { return w.mach.Version() == clusterversion.Supported })
 	r.propose(b, newerEntry())
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -35,7 +34,7 @@ type RuleAlert struct {
 
 // ruleAlerts compares the open alerts of event rules in both histories. ended is the time of the other one's last event.
 func (h *History) ruleAlerts(ctx context.Context, c Cluster, ended time.Time) (list []RuleAlert, _ error) {
-	there, errThere := alert.Live.Scan(ctx, h.store.Records(private.Key{}), record.Range{})
+	there, errThere := alert.Live.Scan(ctx, h.store.Records(), record.Range{})
 	here, errHere := openAlerts(ctx, c)
 	if err := cmp.Or(errThere, errHere); err != nil {
 		return nil, err

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -37,7 +36,7 @@ func addObject(all map[string]fields, k resource.Kind, name string, doc json.Raw
 
 // addObjects adds the other history's objects of a kind.
 func (h *History) addObjects(ctx context.Context, all map[string]fields, k resource.Kind) error {
-	docs, err := h.store.Records(private.Key{}).Scan(ctx, k.Describe().Class, record.Range{})
+	docs, err := h.store.Records().Scan(ctx, k.Describe().Class, record.Range{})
 	for _, d := range docs {
 		err = cmp.Or(err, addObject(all, k, d.Name, d.Value))
 	}

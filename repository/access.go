@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/wincmd"
 	"github.com/futago/futago/internal/text/lazy"
 )
@@ -44,7 +43,7 @@ func checkRemote(n *futago.Node) error {
 }
 
 // CheckSNMP validates SNMP settings as those of a node are.
-func CheckSNMP(_ private.Key, a futago.SNMPAccess) error { return checkAccess(&futago.Node{SNMP: &a}) }
+func CheckSNMP(a futago.SNMPAccess) error { return checkAccess(&futago.Node{SNMP: &a}) }
 
 // CheckRemote validates the WinRM and SSH settings of a node.
-func CheckRemote(_ private.Key, n *futago.Node) error { return checkRemote(n) }
+func CheckRemote(n *futago.Node) error { return checkRemote(n) }

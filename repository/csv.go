@@ -15,7 +15,6 @@ import (
 	"golang.org/x/text/width"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -270,7 +269,7 @@ func (e *Edit) putRow(table []column, cells []string, seen map[string]bool) erro
 }
 
 // CreateScopes makes [Edit.ImportCSV] create the scopes that a table names, instead of refusing it.
-func (e *Edit) CreateScopes(private.Key) { e.createsScopes = true }
+func (e *Edit) CreateScopes() { e.createsScopes = true }
 
 func (e *Edit) addMissingScopes(ids []futago.FacilityID) error {
 	for _, id := range ids {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/limits"
-	"github.com/futago/futago/internal/private"
 )
 
 // Edit is a change in the making. Its methods fail with CodeInvalid, or with CodeNotFound
@@ -78,7 +77,7 @@ func (e *Edit) putNode(n futago.Node) error {
 	if e.scope(n.ID) != nil {
 		return invalid("a scope with this ID exists").WithAction("choose another; nodes and scopes share one namespace")
 	}
-	n.Platform = PlatformOf(private.Key{}, &n, e.node(n.ID))
+	n.Platform = PlatformOf(&n, e.node(n.ID))
 	n.Addresses = slices.Clone(n.Addresses)
 	for i, a := range n.Addresses {
 		n.Addresses[i] = a.Unmap()
@@ -102,7 +101,7 @@ func (e *Edit) putNode(n futago.Node) error {
 
 // PlatformOf returns the platform with which n replaces old, which may be nil. Without one, it
 // keeps what an agent may have reported.
-func PlatformOf(_ private.Key, n, old *futago.Node) futago.Platform {
+func PlatformOf(n, old *futago.Node) futago.Platform {
 	p := n.Platform
 	if p == "" && old != nil && old.Platform != futago.PlatformNetwork {
 		p = old.Platform
@@ -114,7 +113,7 @@ func PlatformOf(_ private.Key, n, old *futago.Node) futago.Platform {
 }
 
 // Classify gives a node the platform that its agent reports, unless it has a specific one.
-func (e *Edit) Classify(_ private.Key, id futago.FacilityID, p futago.Platform) {
+func (e *Edit) Classify(id futago.FacilityID, p futago.Platform) {
 	if old := e.node(id); old != nil && old.Platform == futago.PlatformOther {
 		e.nodes[id] = new(*old)
 		e.nodes[id].Platform = p

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // Index is a repository at one revision. It never changes, so that any number of
@@ -53,7 +52,7 @@ func New(nodes []futago.Node, scopes []futago.Scope) *Index {
 
 // Of is [New] for a whole repository.
 func Of(r futago.Repository) *Index {
-	return new(Index).Updated(private.Key{}, futago.RepositoryChange{Nodes: r.Nodes, Scopes: r.Scopes}, r.Revision, r.ChangedAt)
+	return new(Index).Updated(futago.RepositoryChange{Nodes: r.Nodes, Scopes: r.Scopes}, r.Revision, r.ChangedAt)
 }
 
 // hostNames returns what a node is called, first by itself.

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // maxNodesPerName is how many nodes may share a host name that [Index.MayServe] looks up.
@@ -15,7 +14,7 @@ const maxNodesPerName = 100
 // MayServe returns the nodes that an agent is enrolled for, whether or not it is connected: those that
 // its token named, or else those that have a name of its host. If the host's addresses are known,
 // a node that is found by name must also have one of them. It finds none for a name that is too common.
-func (x *Index) MayServe(_ private.Key, a *futago.Agent, addresses []netip.Addr) []futago.FacilityID {
+func (x *Index) MayServe(a *futago.Agent, addresses []netip.Addr) []futago.FacilityID {
 	if len(a.Facilities) > 0 {
 		existing, _ := x.named(a.Facilities)
 		return existing

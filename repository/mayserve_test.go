@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/repository"
 )
 
@@ -29,7 +28,7 @@ func TestIndex_MayServe(t *testing.T) {
 		"token before name":       {agent: futago.Agent{Facilities: ids{"db1"}, KnownAs: []string{"web1"}}, want: ids{"db1"}},
 		"token of a removed node": {agent: futago.Agent{Facilities: ids{"web2", "gone", "db1"}}, want: ids{"db1", "web2"}},
 	} {
-		got := plant().MayServe(private.Key{}, &c.agent, c.addresses)
+		got := plant().MayServe(&c.agent, c.addresses)
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
@@ -45,12 +44,12 @@ func TestIndex_MayServe_SharedName(t *testing.T) {
 		}
 		x := repository.New(nodes, nil)
 		agent := futago.Agent{KnownAs: []string{"till", "till.example.com"}}
-		got := x.MayServe(private.Key{}, &agent, nil)
+		got := x.MayServe(&agent, nil)
 		if len(got) != want {
 			t.Errorf("%d clones: got %d nodes, want %d", clones, len(got), want)
 		}
 		agent.Facilities = ids{"shop7"}
-		got = x.MayServe(private.Key{}, &agent, nil)
+		got = x.MayServe(&agent, nil)
 		if !slices.Equal(got, agent.Facilities) {
 			t.Errorf("%d clones, with a token for one: got %v", clones, got)
 		}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // unregistered is what traps of no known node are from.
@@ -48,7 +47,7 @@ func (x *Index) from(o futago.Origin) idList {
 			return at
 		}
 	} else if o.Host != "" {
-		if at, _ := x.Named(private.Key{}, o); len(at) > 0 {
+		if at, _ := x.Named(o); len(at) > 0 {
 			return at
 		}
 	}
@@ -57,7 +56,7 @@ func (x *Index) from(o futago.Origin) idList {
 
 // Named returns the nodes that have an origin's host name. If several do, the full name and then the
 // address decide. undecided says that several remain, and that none of them has the address.
-func (x *Index) Named(_ private.Key, o futago.Origin) (nodes []futago.FacilityID, undecided bool) {
+func (x *Index) Named(o futago.Origin) (nodes []futago.FacilityID, undecided bool) {
 	called, calledOtherwise := x.called.lists(o.Host)
 	known, knownOtherwise := x.known.lists(o.Host)
 	hasFullName := strings.Contains(o.Host, ".") && len(called)+len(known) > 0

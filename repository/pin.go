@@ -5,15 +5,14 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // Pin protects the scopes of templates from changes that do not name them: [Edit.Join] takes
 // no node out of a pinned scope, and an import does not prune one.
-func (e *Edit) Pin(_ private.Key, pinned func(scope futago.FacilityID) bool) { e.pinned = pinned }
+func (e *Edit) Pin(pinned func(scope futago.FacilityID) bool) { e.pinned = pinned }
 
 // Held returns the nodes that [Edit.Join] has left in a pinned scope.
-func (e *Edit) Held(private.Key) []futago.FacilityID { return e.held }
+func (e *Edit) Held() []futago.FacilityID { return e.held }
 
 func (e *Edit) isPinned(scope futago.FacilityID) bool { return e.pinned != nil && e.pinned(scope) }
 
@@ -60,7 +59,7 @@ func (e *Edit) pinnedScopes(r futago.Repository, prune bool, stays map[futago.Fa
 var emptyAt = time.Unix(0, 0).UTC()
 
 // Based returns a document that can be imported only at the revision of this repository.
-func (x *Index) Based(_ private.Key, r futago.Repository) futago.Repository {
+func (x *Index) Based(r futago.Repository) futago.Repository {
 	r.Revision = x.revision
 	if x.revision == 0 {
 		r.ChangedAt = emptyAt

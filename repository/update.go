@@ -7,14 +7,13 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // Revision returns the revision of the nodes and scopes.
-func (x *Index) Revision(private.Key) uint64 { return x.revision }
+func (x *Index) Revision() uint64 { return x.revision }
 
 // Updated returns the index after a change. It shares with x all that the change does not touch.
-func (x *Index) Updated(_ private.Key, c futago.RepositoryChange, revision uint64, at time.Time) *Index {
+func (x *Index) Updated(c futago.RepositoryChange, revision uint64, at time.Time) *Index {
 	nodes, scopes := make(map[futago.FacilityID]*futago.Node, len(c.Nodes)), map[futago.FacilityID]*futago.Scope{}
 	for _, id := range c.Remove {
 		nodes[id] = nil

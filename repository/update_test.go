@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/limits"
-	"github.com/futago/futago/internal/private"
 )
 
 func numbered(prefix string, i int) futago.FacilityID {
@@ -47,7 +46,7 @@ func TestUpdated_EqualsRebuilt(t *testing.T) {
 			})
 			c.Scopes = append(c.Scopes, futago.Scope{ID: id("s"), Parent: id("s"), Nodes: idList{id("n"), id("n")}})
 		}
-		before, next := answers(x), x.Updated(private.Key{}, c, revision, time.Time{})
+		before, next := answers(x), x.Updated(c, revision, time.Time{})
 		if got, want := answers(next), answers(Of(next.Repository())); got != want {
 			t.Fatalf("after %+v:\n%s\nwant\n%s", c, got, want)
 		}

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
@@ -77,7 +76,7 @@ func (k *checkpointer) committedSamples(bytes int64) {
 
 // DeferCheckpoint says that the transaction only appends samples or advances watermarks, with this size.
 // After a power cut they return from the log, and nothing depends on them until then.
-func (tx *Tx) DeferCheckpoint(_ private.Key, bytes int) { tx.deferred = int64(bytes) }
+func (tx *Tx) DeferCheckpoint(bytes int) { tx.deferred = int64(bytes) }
 
 func (k *checkpointer) run(ctx context.Context) {
 	tick := time.NewTicker(checkpointEvery)

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/futago/futago/internal/private"
 )
 
 func TestOnlySmallBatchesOfSamplesWaitForTheirCheckpoint(t *testing.T) {
@@ -15,7 +13,7 @@ func TestOnlySmallBatchesOfSamplesWaitForTheirCheckpoint(t *testing.T) {
 		s := open(t, t.TempDir())
 		commit := func(marker string, deferred int) {
 			write(t, s, Applied{Index: 1, NextEvent: 1}, func(tx *Tx) error {
-				tx.DeferCheckpoint(private.Key{}, deferred)
+				tx.DeferCheckpoint(deferred)
 				return tx.PutState(marker, []byte(marker))
 			})
 		}

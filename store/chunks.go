@@ -7,7 +7,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/store/internal/litedb"
 )
@@ -44,7 +43,7 @@ type chunk struct {
 
 // Chunk returns what stores the events of a log entry with a frame of so many traps. The
 // frame must stay unchanged until the end of the transaction.
-func (tx *Tx) Chunk(_ private.Key, frame []byte, parts int) trapblock.Chunk[EventRow] {
+func (tx *Tx) Chunk(frame []byte, parts int) trapblock.Chunk[EventRow] {
 	c := newChunk()
 	c.tx, c.frame, c.parts = tx, frame, parts
 	return c
@@ -93,7 +92,7 @@ func (c *chunk) find(id uint64) *Receipts {
 }
 
 // ChunkReceipts returns the receipts of an event if that is in a chunk, or nil.
-func (tx *Tx) ChunkReceipts(_ private.Key, id uint64) (*Receipts, error) {
+func (tx *Tx) ChunkReceipts(id uint64) (*Receipts, error) {
 	c, err := tx.chunkOf(id)
 	if c == nil {
 		return nil, err

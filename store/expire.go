@@ -8,16 +8,15 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
 // History returns the store as retention uses it.
-func (s *Store) History(private.Key) retention.History { return history{s} }
+func (s *Store) History() retention.History { return history{s} }
 
 // Expiry deletes what retention selected.
-func (tx *Tx) Expiry(private.Key) retention.Tx { return expiryTx{tx} }
+func (tx *Tx) Expiry() retention.Tx { return expiryTx{tx} }
 
 // One log entry deletes events of one zone, and stays within these limits.
 const (

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/internal/trap/trapview"
 	"github.com/futago/futago/raftfsm/command"
@@ -111,13 +110,13 @@ func NewFilter(q futago.EventQuery, origins *futago.Origins) (*Filter, error) {
 	f.where = w.String()
 	f.Host = strings.ToLower(strings.TrimSpace(q.Host))
 	f.Text = text.Parse(q.Text)
-	f.match, f.screen = text.NewMatcher(f.Text), f.Text.Screen(private.Key{}, command.Dictionary(private.Key{}))
+	f.match, f.screen = text.NewMatcher(f.Text), f.Text.Screen(command.Dictionary())
 	f.decode = f.Host != "" || len(f.Text) > 0 || f.Origins != nil
 	return f, nil
 }
 
 // UseNames has the filter also search the line that uploaded MIBs give a trap.
-func (f *Filter) UseNames(key private.Key, names *mib.Table) { f.match.UseNames(key, names) }
+func (f *Filter) UseNames(names *mib.Table) { f.match.UseNames(names) }
 
 // isLate reports whether an event belongs to the period by its sender's time.
 func (f *Filter) isLate(e *EventRow, t *futago.Trap) bool {
@@ -173,7 +172,7 @@ func (f *Filter) lacksWords(e *EventRow) bool {
 	if len(f.Text) == 0 || e.Kind == futago.KindSNMPTrap {
 		return false
 	}
-	f.texts = command.AppendTrapTexts(private.Key{}, f.texts[:0], e.Trap)
+	f.texts = command.AppendTrapTexts(f.texts[:0], e.Trap)
 	return !f.screen(f.texts)
 }
 

@@ -7,7 +7,6 @@ import (
 	"sync"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store/internal/litedb"
 )
@@ -95,12 +94,12 @@ func (f *followed) find(data []byte) (b *decodedBlock, err error) {
 
 // Follow is [Store.Traps] for those who read every new event. They share the decoded traps, and
 // must not change them. A row lacks its key, and is valid only during the visit.
-func (s *Store) Follow(ctx context.Context, _ private.Key, fromID uint64, n int, visit func(*EventRow, *futago.Trap) error) error {
+func (s *Store) Follow(ctx context.Context, fromID uint64, n int, visit func(*EventRow, *futago.Trap) error) error {
 	return s.follow(ctx, fromID, n, func(e *packedEvent, t *futago.Trap) error { return visit(&e.EventRow, t) })
 }
 
 // FollowPage returns the page of events after an ID. What their traps refer to is shared as in [Store.Follow].
-func (s *Store) FollowPage(ctx context.Context, _ private.Key, after uint64) (futago.EventPage, error) {
+func (s *Store) FollowPage(ctx context.Context, after uint64) (futago.EventPage, error) {
 	p := Page{Complete: true}
 	err := s.follow(ctx, after+1, futago.MaxPage, func(e *packedEvent, t *futago.Trap) error {
 		p.Next, p.More = e.ID, p.Add(e.keyed(t).event(t), futago.MaxPage)
@@ -146,7 +145,7 @@ func (s *Store) follow(ctx context.Context, fromID uint64, n int, visit func(*pa
 
 // Skim is [Store.Follow] for a visitor that keeps nothing: a trap and its strings are valid only
 // during the visit. It allocates almost nothing for an event, and finishes a block beyond the n-th.
-func (s *Store) Skim(ctx context.Context, _ private.Key, fromID uint64, n int, visit func(*EventRow, *futago.Trap) error) error {
+func (s *Store) Skim(ctx context.Context, fromID uint64, n int, visit func(*EventRow, *futago.Trap) error) error {
 	cursor, _ := decoders.Get().(*blockCursor)
 	defer decoders.Put(cursor)
 	var shared []futago.Trap // of the current block, if a follower has decoded it
@@ -162,7 +161,7 @@ func (s *Store) Skim(ctx context.Context, _ private.Key, fromID uint64, n int, v
 	var fields futago.SyslogFields
 	return s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
 		borrow := func(e *EventRow) (err error) {
-			borrowed, err = command.BorrowTrap(private.Key{}, e.Trap, &fields)
+			borrowed, err = command.BorrowTrap(e.Trap, &fields)
 			if err != nil {
 				return undecodable(c, e, err)
 			}
@@ -195,7 +194,7 @@ func (s *Store) Skim(ctx context.Context, _ private.Key, fromID uint64, n int, v
 }
 
 // SkipToKind returns an ID from lo to hi+1 such that no event from lo up to it has a kind. It reads no event.
-func (s *Store) SkipToKind(ctx context.Context, _ private.Key, kind futago.Kind, lo, hi uint64) (id uint64, _ error) {
+func (s *Store) SkipToKind(ctx context.Context, kind futago.Kind, lo, hi uint64) (id uint64, _ error) {
 	f, err := NewFilter(futago.EventQuery{Kinds: []futago.Kind{kind}}, nil)
 	if err != nil {
 		return lo, err

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // Groups returns all failover groups in the order of their names.
@@ -72,6 +71,6 @@ func (tx *Tx) DeleteGroup(name string) (bool, error) {
 }
 
 // Group returns one failover group.
-func (tx *Tx) Group(_ private.Key, name string) (futago.Group, bool, error) {
+func (tx *Tx) Group(name string) (futago.Group, bool, error) {
 	return getDoc[futago.Group](context.Background(), tx.c, classGroup, name)
 }

@@ -6,12 +6,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
 // FoldSessions deletes sessions that ended before a time, and adds them to the rows of their days.
-func (tx *Tx) FoldSessions(_ private.Key, before time.Time, limit int) error {
+func (tx *Tx) FoldSessions(before time.Time, limit int) error {
 	return tx.expireSessions(before, limit, func(c *litedb.Conn, id string, budget int64) (int64, error) {
 		if err := foldSession(context.Background(), c, id); err != nil {
 			return 0, err
@@ -82,7 +81,7 @@ func editDay(ctx context.Context, c *litedb.Conn, h *futago.SessionHead, date st
 
 // BeginJobDays notes from when the rows are complete. Earlier cluster versions deleted sessions
 // in the order of their ends, and left no trace. A cluster without job units has lost none.
-func (tx *Tx) BeginJobDays(_ private.Key, now time.Time) error {
+func (tx *Tx) BeginJobDays(now time.Time) error {
 	ctx := context.Background()
 	used, err := tx.c.One(ctx, func(litedb.Row) error { return nil }, "SELECT 1 FROM docs WHERE class = ? LIMIT 1", classJobUnit)
 	if !used || err != nil {
@@ -100,7 +99,7 @@ func (tx *Tx) BeginJobDays(_ private.Key, now time.Time) error {
 }
 
 // BeginBegunDays notes up to which date the stored sessions have not marked their days.
-func (tx *Tx) BeginBegunDays(_ private.Key, now time.Time) error {
+func (tx *Tx) BeginBegunDays(now time.Time) error {
 	stored, err := tx.c.One(context.Background(), func(litedb.Row) error { return nil }, "SELECT 1 FROM sessions LIMIT 1")
 	if !stored || err != nil {
 		return err
@@ -109,7 +108,7 @@ func (tx *Tx) BeginBegunDays(_ private.Key, now time.Time) error {
 }
 
 // MarkJobDay notes that a unit has a session for a business day.
-func (tx *Tx) MarkJobDay(_ private.Key, unit futago.JobID, date string) error {
+func (tx *Tx) MarkJobDay(unit futago.JobID, date string) error {
 	name := work.DayName(date, unit)
 	day, _, err := getDoc[work.Day](context.Background(), tx.c, string(work.Days), name)
 	if err != nil || day.Begun {
@@ -121,7 +120,7 @@ func (tx *Tx) MarkJobDay(_ private.Key, unit futago.JobID, date string) error {
 
 // HasJobDay reports whether a unit has had a session for a business day, also one that has expired.
 // marks says that the cluster version marks the days.
-func (tx *Tx) HasJobDay(_ private.Key, unit futago.JobID, date string, marks bool) (bool, error) {
+func (tx *Tx) HasJobDay(unit futago.JobID, date string, marks bool) (bool, error) {
 	ctx := context.Background()
 	day, _, err := getDoc[work.Day](ctx, tx.c, string(work.Days), work.DayName(date, unit))
 	if err != nil || len(day.Runs)+len(day.Hours) > 0 || day.Named || day.Begun {

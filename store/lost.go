@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/store/internal/litedb"
@@ -51,7 +50,7 @@ var lostSteps = map[string]func(*Tx, *Loss) error{
 }
 
 // LoseHistory takes the step of each class that declares one.
-func (tx *Tx) LoseHistory(_ private.Key, l Loss) error {
+func (tx *Tx) LoseHistory(l Loss) error {
 	for _, d := range lost.Classes {
 		for i := 0; d.Effect == lost.Unknown && i < len(d.Classes); i++ {
 			if err := lostSteps[d.Classes[i]](tx, &l); err != nil {
@@ -80,21 +79,21 @@ func (s *Store) loseSinceBackup(ctx context.Context, a Applied, noteDevice func(
 	}
 	defer tx.Rollback()
 	l.PutRun = tx.PutRun
-	if err := tx.LoseHistory(private.Key{}, l); err != nil {
+	if err := tx.LoseHistory(l); err != nil {
 		return err
 	}
 	return tx.Commit(a)
 }
 
 // EachOpenSession is [Store.EachOpenSession] as the transaction sees it.
-func (tx *Tx) EachOpenSession(_ private.Key, f func(Session) error) error {
+func (tx *Tx) EachOpenSession(f func(Session) error) error {
 	return eachOpenSession(context.Background(), tx.c, f)
 }
 
 func (tx *Tx) loseGroups(l *Loss) error {
 	states, err := listDocs[futago.GroupState](context.Background(), tx.c, classGroupState)
 	for _, s := range states {
-		g, _, readErr := tx.Group(private.Key{}, s.Group)
+		g, _, readErr := tx.Group(s.Group)
 		err = errors.Join(err, readErr, tx.PutGroupState(groupdef.AfterLostHistory(&g, s, l.Gap, l.Version)))
 		if l.Restored() && l.Version >= clusterversion.V6 { // after a takeover, the leader does this
 			err = errors.Join(err, tx.markUnconfirmed(groupdef.UnconfirmedAfterRestore(&g, s)))

@@ -9,7 +9,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/lost"
 )
@@ -40,7 +39,7 @@ func (tx *Tx) loseSessions(l *Loss) error {
 	if l.Version >= clusterversion.V7 {
 		at = lostAt(l.Gap)
 	}
-	return tx.EachOpenSession(private.Key{}, func(v Session) error {
+	return tx.EachOpenSession(func(v Session) error {
 		if !l.Knows(v.Start.StartedAt) {
 			return nil
 		}
@@ -86,8 +85,8 @@ func (tx *Tx) giveUpRuns(l *Loss, detail string, matches func(*futago.Run) bool)
 }
 
 // MarkHeldSessions gives the sessions that a gap has held the mark of cluster version 7.
-func (tx *Tx) MarkHeldSessions(_ private.Key, gap lost.Gap) error {
-	return tx.EachOpenSession(private.Key{}, func(v Session) (err error) {
+func (tx *Tx) MarkHeldSessions(gap lost.Gap) error {
+	return tx.EachOpenSession(func(v Session) (err error) {
 		for _, j := range v.Jobs {
 			isWhole := j.Job == cmp.Or(v.Start.Job, v.Start.Unit.ID)
 			if isWhole && j.Held && !v.Start.StartedAt.After(lostAt(gap)) {
@@ -100,12 +99,12 @@ func (tx *Tx) MarkHeldSessions(_ private.Key, gap lost.Gap) error {
 }
 
 // Reverts returns the periods that agents have shown to be missing.
-func (tx *Tx) Reverts(private.Key) ([]work.Revert, error) {
+func (tx *Tx) Reverts() ([]work.Revert, error) {
 	return listDocs[work.Revert](context.Background(), tx.c, string(work.Reverts))
 }
 
 // LoseUnits records a reverted period for some units, and holds their sessions that were open or due in it.
-func (tx *Tx) LoseUnits(_ private.Key, l Loss, units []futago.JobID, now time.Time) error {
+func (tx *Tx) LoseUnits(l Loss, units []futago.JobID, now time.Time) error {
 	name := work.RestoreName(l.From)
 	revert, known, err := getDoc[work.Revert](context.Background(), tx.c, string(work.Reverts), name)
 	if err != nil {
@@ -123,7 +122,7 @@ func (tx *Tx) LoseUnits(_ private.Key, l Loss, units []futago.JobID, now time.Ti
 		revert.Units[id] = now
 	}
 	held := map[string]bool{}
-	errSessions := tx.EachOpenSession(private.Key{}, func(v Session) error {
+	errSessions := tx.EachOpenSession(func(v Session) error {
 		wasOpenOrDue := !v.Start.StartedAt.After(revert.From) || revert.MayHaveRun(v.Start.Work, v.Start.Trigger)
 		if !wasOpenOrDue || !slices.Contains(units, v.Start.Unit.ID) {
 			return nil

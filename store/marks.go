@@ -74,12 +74,6 @@ func (tx *Tx) PutSpoolMark(m SpoolMark) error {
 	return err
 }
 
-// DeleteSpoolMark forgets a spool.
-func (tx *Tx) DeleteSpoolMark(member futago.MemberID, spool command.ID) error {
-	_, err := tx.c.Exec("DELETE FROM spool_marks WHERE member = ? AND spool = ?", string(member), spool[:])
-	return err
-}
-
 // Proposal returns the result stored for a proposal and whether there is one.
 func (tx *Tx) Proposal(id command.ID) (result []byte, found bool, err error) {
 	found, err = tx.c.One(context.Background(), func(r litedb.Row) error {

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
@@ -126,7 +125,7 @@ func (o *outline) seek(ctx context.Context, c *litedb.Conn, id uint64) (found bo
 
 // Outlines is [Store.Lookup] for IDs that are known to pass the filter, except for its period.
 // An event may have only its ID, its severity, and its arrival rounded down to the second.
-func (s *Store) Outlines(ctx context.Context, _ private.Key, f *Filter, ids []uint64, visit func(futago.Event) bool) error {
+func (s *Store) Outlines(ctx context.Context, f *Filter, ids []uint64, visit func(futago.Event) bool) error {
 	return s.lookupWith(ctx, func(ctx context.Context, c *litedb.Conn) error {
 		l, err := layoutOf(ctx, c)
 		if err != nil {

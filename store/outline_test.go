@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
@@ -86,7 +85,7 @@ func TestPack_OutlinesOldBlocks(t *testing.T) {
 	})
 	f, err := NewFilter(futago.EventQuery{}, nil)
 	noError(t, err)
-	for _, err := range []error{s.Check(t.Context()), s.Outlines(t.Context(), private.Key{}, f, []uint64{3}, nil)} {
+	for _, err := range []error{s.Check(t.Context()), s.Outlines(t.Context(), f, []uint64{3}, nil)} {
 		if futago.CodeOf(err) != futago.CodeCorrupt {
 			t.Errorf("with a wrong outline: %v", err)
 		}
@@ -98,7 +97,7 @@ func pagesOf(t *testing.T, s *Store) (pages []futago.EventPage) {
 	for after := uint64(0); after > 0 || pages == nil; after = pages[len(pages)-1].Next {
 		p, err := s.Events(t.Context(), futago.EventQuery{Ascending: true, After: after, Limit: futago.MaxPage})
 		noError(t, err)
-		followed, err := s.FollowPage(t.Context(), private.Key{}, after)
+		followed, err := s.FollowPage(t.Context(), after)
 		noError(t, err)
 		if !reflect.DeepEqual(p, followed) {
 			t.Errorf("a follower gets another page after %d", after)

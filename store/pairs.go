@@ -6,12 +6,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
 // GroupSite returns the pairs, the failover groups and their states, all as of the same entry.
-func (s *Store) GroupSite(ctx context.Context, _ private.Key) (*groupdef.Site, error) {
+func (s *Store) GroupSite(ctx context.Context) (*groupdef.Site, error) {
 	var site groupdef.Site
 	read := func(ctx context.Context, c *litedb.Conn) error {
 		var errs [4]error
@@ -26,14 +25,14 @@ func (s *Store) GroupSite(ctx context.Context, _ private.Key) (*groupdef.Site, e
 }
 
 // Pair returns a pair. One that does not exist has no nodes.
-func (tx *Tx) Pair(_ private.Key, name string) (groupdef.Pair, error) {
+func (tx *Tx) Pair(name string) (groupdef.Pair, error) {
 	p, _, err := getDoc[groupdef.Pair](context.Background(), tx.c, groupdef.PairClass, name)
 	p.Name = name
 	return p, err
 }
 
 // DeleteGroupHost removes the state of a host.
-func (tx *Tx) DeleteGroupHost(_ private.Key, h futago.MemberID) error {
+func (tx *Tx) DeleteGroupHost(h futago.MemberID) error {
 	_, err := deleteDoc(tx.c, classGroupHost, string(h))
 	return err
 }

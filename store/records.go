@@ -6,16 +6,15 @@ import (
 	"encoding/json"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
 // Records reads documents of any class.
-func (s *Store) Records(private.Key) record.Reader { return recordReader{s} }
+func (s *Store) Records() record.Reader { return recordReader{s} }
 
 // Records reads and writes documents of any class.
-func (tx *Tx) Records(private.Key) record.Tx { return recordTx{tx.c} }
+func (tx *Tx) Records() record.Tx { return recordTx{tx.c} }
 
 // recordReader reads documents of any class.
 type recordReader struct{ s *Store }
@@ -57,7 +56,7 @@ func (r recordReader) Scan(ctx context.Context, class string, within record.Rang
 }
 
 // CountRecords returns the number of documents of a class. It reads them all.
-func (s *Store) CountRecords(ctx context.Context, _ private.Key, class string) (n int64, err error) {
+func (s *Store) CountRecords(ctx context.Context, class string) (n int64, err error) {
 	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
 		_, err := c.One(ctx, func(r litedb.Row) error {
 			n = r.Int(0)
@@ -69,7 +68,7 @@ func (s *Store) CountRecords(ctx context.Context, _ private.Key, class string) (
 }
 
 // Remembered reports whether the proposal with this ID was applied successfully.
-func (s *Store) Remembered(ctx context.Context, _ private.Key, id [16]byte) (found bool, err error) {
+func (s *Store) Remembered(ctx context.Context, id [16]byte) (found bool, err error) {
 	var result struct {
 		Code futago.Code `json:"code"`
 	}
@@ -97,7 +96,7 @@ func (t recordTx) Write(d record.Doc) error {
 }
 
 // Savepoint runs f, and undoes its writes unless it keeps them.
-func (tx *Tx) Savepoint(_ private.Key, f func() (keep bool, err error)) error {
+func (tx *Tx) Savepoint(f func() (keep bool, err error)) error {
 	if err := tx.c.Script("SAVEPOINT part"); err != nil {
 		return err
 	}

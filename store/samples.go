@@ -8,13 +8,12 @@ import (
 	"sync/atomic"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
 // Samples reads the stored metrics.
-func (s *Store) Samples(private.Key) samples.Reader { return sampleReader{s} }
+func (s *Store) Samples() samples.Reader { return sampleReader{s} }
 
 type sampleReader struct{ s *Store }
 

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/store/internal/litedb"
@@ -29,7 +28,7 @@ func TestSeriesByNodeOrLabel(t *testing.T) {
 		{ID: 6, Name: "up", Identity: samples.Identity{Node: "db", Key: `job="web"`}},
 		{ID: 7, Name: "load", Identity: samples.Identity{Node: "db", Key: `node="web"`}},
 	}
-	amend(t, s, func(tx *Tx) error { return tx.WriteSamples(private.Key{}, &samples.Change{Series: stored}) })
+	amend(t, s, func(tx *Tx) error { return tx.WriteSamples(&samples.Change{Series: stored}) })
 	check := func(t *testing.T) {
 		for filter, want := range map[samples.Filter][]uint32{
 			{NodeOrLabel: "web"}:                         {1, 2, 3, 4, 7},

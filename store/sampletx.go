@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"hash/crc32"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/store/internal/litedb"
 )
@@ -37,7 +36,7 @@ const hasNodeLabel = `(instr(key, 'node="') > 0)`
 const nodeLabelSchema = "CREATE INDEX IF NOT EXISTS series_with_node_label ON series (" + hasNodeLabel + ", name) WHERE " + hasNodeLabel + " = 1;"
 
 // WriteSamples applies a change to the stored metrics.
-func (tx *Tx) WriteSamples(_ private.Key, c *samples.Change) error {
+func (tx *Tx) WriteSamples(c *samples.Change) error {
 	tx.wroteSamples = true
 	tx.editedSeries = tx.editedSeries || len(c.DropSeries) > 0
 	t := sampleTx{tx.c}

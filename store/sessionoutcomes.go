@@ -10,13 +10,12 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
 // SessionOutcomes visits the sessions of a unit, or of all for "", that started in a period, in no
 // particular order. Each first job has only its state, its result and its times.
-func (s *Store) SessionOutcomes(ctx context.Context, _ private.Key, p futago.Period, unit futago.JobID, visit func(futago.JobID, *futago.SessionJob)) error {
+func (s *Store) SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, *futago.SessionJob)) error {
 	first, before, err := s.sessionNumbers(ctx, futago.SessionQuery{From: p.From, To: p.Until})
 	if err != nil {
 		return err
@@ -45,7 +44,7 @@ func (s *Store) SessionOutcomes(ctx context.Context, _ private.Key, p futago.Per
 }
 
 // IndexOutcomes reads the sessions that have ended since the last call, so that [Store.SessionOutcomes] need not.
-func (s *Store) IndexOutcomes(ctx context.Context, _ private.Key) error {
+func (s *Store) IndexOutcomes(ctx context.Context) error {
 	numbers, err := s.storedSessions(ctx, "", 0, math.MaxInt64)
 	if err != nil {
 		return err

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // Sessions start, end, reopen, get another result and expire between reports.
@@ -40,7 +39,7 @@ func TestSessionOutcomesAgreeWithTheList(t *testing.T) {
 			return errors.Join(append(errs, tx.DeleteSessions(at(21), random.IntN(2)))...)
 		})
 		if number%3 == 0 {
-			noError(t, s.IndexOutcomes(t.Context(), private.Key{}))
+			noError(t, s.IndexOutcomes(t.Context()))
 		}
 		var err error
 		page, err = s.Sessions(t.Context(), futago.SessionQuery{Limit: futago.MaxPage})
@@ -51,7 +50,7 @@ func TestSessionOutcomesAgreeWithTheList(t *testing.T) {
 		}
 		count := func(_ futago.JobID, j *futago.SessionJob) { got[describe(j)]++ }
 		unit := []futago.JobID{"", "u"}[number%2]
-		noError(t, s.SessionOutcomes(t.Context(), private.Key{}, futago.Period{From: at(1), Until: at(99)}, unit, count))
+		noError(t, s.SessionOutcomes(t.Context(), futago.Period{From: at(1), Until: at(99)}, unit, count))
 		if !maps.Equal(got, want) {
 			t.Fatalf("after session %d: got %v, want %v", number, got, want)
 		}

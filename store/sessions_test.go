@@ -187,7 +187,7 @@ func TestAdopt_NothingRunsTwice(t *testing.T) {
 	if _, err := s.Backup(t.Context(), path); err != nil {
 		t.Fatal(err)
 	}
-	if a, err := Adopt(t.Context(), Options{Path: path, ClusterID: "c2"}); err != nil || a.Index != 5 {
+	if a, err := Adopt(t.Context(), Options{Path: path, ClusterID: "c2"}, nil); err != nil || a.Index != 5 {
 		t.Fatal(a, err)
 	}
 	c, err := Open(t.Context(), Options{Path: path, ClusterID: "c2"})

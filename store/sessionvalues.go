@@ -4,12 +4,11 @@ import (
 	"context"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
 // SessionStart returns how a session began, without reading its jobs and runs.
-func (s *Store) SessionStart(ctx context.Context, _ private.Key, id string) (start futago.JobSession, found bool, err error) {
+func (s *Store) SessionStart(ctx context.Context, id string) (start futago.JobSession, found bool, err error) {
 	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) (err error) {
 		found, err = c.One(ctx, func(row litedb.Row) error {
 			r, err := readSession(c.Path(), row, true)
@@ -25,7 +24,7 @@ func (s *Store) SessionStart(ctx context.Context, _ private.Key, id string) (sta
 
 // FoundValues returns the values in the results of a job's newest runs, including those that a later
 // attempt has replaced in the session. It reads up to limit runs on a node, and as many on any node.
-func (s *Store) FoundValues(ctx context.Context, _ private.Key, session string, job futago.JobID, node futago.FacilityID, limit int) (values []map[string]string, err error) {
+func (s *Store) FoundValues(ctx context.Context, session string, job futago.JobID, node futago.FacilityID, limit int) (values []map[string]string, err error) {
 	// The batches of a job are named SESSION~JOB~N, and a colon follows the digits.
 	first := session + "~" + string(job) + "~"
 	const ofJob = `SELECT r.number FROM run_batches b CROSS JOIN runs r ON r.number >= b.number AND r.number < b.number + b.runs

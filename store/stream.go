@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
@@ -100,12 +99,8 @@ func describe(ctx context.Context, c *litedb.Conn) (m Image, pages int64, err er
 // Open sessions of jobs are held, and open runs end as indeterminate: what they have done
 // since is not known here.
 // Nobody else may use the file meanwhile.
-func Adopt(ctx context.Context, o Options) (a Applied, err error) {
-	return AdoptNoting(ctx, private.Key{}, o, nil)
-}
-
-// AdoptNoting is [Adopt], and calls note, if that is not nil, for each fence device that it takes out of use.
-func AdoptNoting(ctx context.Context, _ private.Key, o Options, note func(device string)) (a Applied, err error) {
+// note, unless it is nil, is called for each fence device that is taken out of use.
+func Adopt(ctx context.Context, o Options, note func(device string)) (a Applied, err error) {
 	id := o.ClusterID
 	o.ClusterID, o.Readers = "", 1
 	s, err := Open(ctx, o)

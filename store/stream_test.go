@@ -52,7 +52,7 @@ func TestStore_StreamDuringWrites(t *testing.T) {
 	if err := Check(t.Context(), path); err != nil {
 		t.Fatal(err)
 	}
-	a, err := Adopt(t.Context(), Options{Path: path, ClusterID: "c2"})
+	a, err := Adopt(t.Context(), Options{Path: path, ClusterID: "c2"}, nil)
 	if err != nil || a != m.Applied {
 		t.Fatalf("adopted %+v, %v", a, err)
 	}
@@ -97,7 +97,7 @@ func TestAdopt_Refuses(t *testing.T) {
 	if err := os.WriteFile(path, bytes.Repeat([]byte("no database "), 100), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_, err := Adopt(t.Context(), Options{Path: path, ClusterID: "c2"})
+	_, err := Adopt(t.Context(), Options{Path: path, ClusterID: "c2"}, nil)
 	wantCode(t, err, futago.CodeCorrupt)
 }
 

@@ -4,13 +4,12 @@ import (
 	"context"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/pairing"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
 // Backlog returns the occurrences that wait for their second copy.
-func (tx *Tx) Backlog(private.Key) pairing.Backlog { return backlog{tx.c} }
+func (tx *Tx) Backlog() pairing.Backlog { return backlog{tx.c} }
 
 const unpairedSchema = `CREATE TABLE unpaired (
   seq      INTEGER PRIMARY KEY,

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/private"
 )
 
 // nextChange returns the index of the earliest changed run that is still to come, or -1.
@@ -37,7 +36,7 @@ func without[T any](list []T, drop func(T) bool) (kept []T) {
 func moved(c batch.Change) bool { return !c.At.Equal(c.Due) }
 
 // local returns a time in the schedule's time zone.
-func (x *Trigger) local(t time.Time) time.Time { return t.In(x.schedule.Zone(private.Key{})) }
+func (x *Trigger) local(t time.Time) time.Time { return t.In(x.schedule.Zone()) }
 
 // obsolete reports whether the schedule or its calendar no longer has a changed run. A moved run stays.
 func (x *Trigger) obsolete(c batch.Change) bool {
@@ -110,7 +109,7 @@ func (x *Trigger) planned(c batch.Change) futago.PlannedStart {
 }
 
 // Starts is Plan with the operators' changes. A moved run appears at both of its times.
-func (x *Trigger) Starts(_ private.Key, s futago.TriggerState, from, until time.Time, most int) (list []futago.PlannedStart) {
+func (x *Trigger) Starts(s futago.TriggerState, from, until time.Time, most int) (list []futago.PlannedStart) {
 	if x.schedule == nil || x.Disabled {
 		return nil
 	}
@@ -138,7 +137,7 @@ func changeOf(s futago.TriggerState, due time.Time) batch.Change {
 }
 
 // Outlook returns when the trigger next starts a session, and warns of changes that no longer apply.
-func (x *Trigger) Outlook(k private.Key, s futago.TriggerState, now time.Time) (next time.Time, warnings []string) {
+func (x *Trigger) Outlook(s futago.TriggerState, now time.Time) (next time.Time, warnings []string) {
 	if len(s.Changes) == 0 || x.schedule == nil || x.Disabled {
 		return x.After(now), nil
 	}
@@ -147,7 +146,7 @@ func (x *Trigger) Outlook(k private.Key, s futago.TriggerState, now time.Time) (
 			warnings = append(warnings, fmt.Sprintf("it is no longer due at %s, so this has no effect: %s", clock(x.local(c.Due)), fact.Text(x.describe(c))))
 		}
 	}
-	for _, p := range x.Starts(k, s, now.Add(1), now.AddDate(10, 0, 0), 2*len(s.Changes)+1) {
+	for _, p := range x.Starts(s, now.Add(1), now.AddDate(10, 0, 0), 2*len(s.Changes)+1) {
 		if p.Problem == "" {
 			return p.At, warnings
 		}
@@ -156,7 +155,7 @@ func (x *Trigger) Outlook(k private.Key, s futago.TriggerState, now time.Time) (
 }
 
 // Zone returns the time zone of a trigger that has a schedule.
-func (x *Trigger) Zone(k private.Key) *time.Location { return x.schedule.Zone(k) }
+func (x *Trigger) Zone() *time.Location { return x.schedule.Zone() }
 
 // expired reports whether a change is no longer needed. A cancelled run keeps its skips and holds for a make-up run.
 func expired(c batch.Change, now time.Time) bool {

@@ -6,14 +6,13 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/private"
 )
 
 func TestCancelledRunKeepsItsSkipsFor31Days(t *testing.T) {
 	p := &played{t: t, state: futago.TriggerState{Seen: noon}, x: ready(t, futago.Trigger{Schedule: &futago.Schedule{Cron: "0 13 * * *"}})}
 	due := noon.Add(time.Hour)
 	for _, op := range []batch.PlanOperation{{Verb: "skip", Job: "mail", At: due}, {Verb: "cancel", At: due}} {
-		step, _, err := p.x.Operate(private.Key{}, p.state, op, "admin", noon)
+		step, _, err := p.x.Operate(p.state, op, "admin", noon)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -12,16 +12,15 @@ import (
 	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 )
 
 // Warnings says what an operator may not expect of a schedule that is being set. before is the
 // trigger that it replaces, or nil.
-func (x *Trigger) Warnings(_ private.Key, before *Trigger, u *futago.JobUnit, now time.Time) (list []string) {
+func (x *Trigger) Warnings(before *Trigger, u *futago.JobUnit, now time.Time) (list []string) {
 	if x.schedule == nil || x.Disabled {
 		return nil
 	}
-	own := x.Zone(private.Key{})
+	own := x.Zone()
 	name := cmp.Or(u.TimeZone, "UTC")
 	home, err := zone.Load(name)
 	if err == nil && slices.Contains(work.Uses(u), work.DayInput) {
@@ -33,7 +32,7 @@ func (x *Trigger) Warnings(_ private.Key, before *Trigger, u *futago.JobUnit, no
 			}
 		}
 	}
-	for _, f := range x.EarlyClocks(private.Key{}, u, now) {
+	for _, f := range x.EarlyClocks(u, now) {
 		list = append(list, fact.Text(f))
 	}
 	if before == nil || before.schedule == nil || before.Disabled {
@@ -54,7 +53,7 @@ func (x *Trigger) Warnings(_ private.Key, before *Trigger, u *futago.JobUnit, no
 
 // EarlyClocks warns of the times of day in a unit that have always passed when the schedule starts
 // it in the afternoon or evening. They most likely mean the next morning.
-func (x *Trigger) EarlyClocks(_ private.Key, u *futago.JobUnit, now time.Time) (list []*futago.Fact) {
+func (x *Trigger) EarlyClocks(u *futago.JobUnit, now time.Time) (list []*futago.Fact) {
 	home, err := zone.Load(cmp.Or(u.TimeZone, "UTC"))
 	next := x.After(now)
 	if err != nil || next.IsZero() {

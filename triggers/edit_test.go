@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/triggers"
 )
 
@@ -23,7 +22,7 @@ func TestWarningsOfAnEdit(t *testing.T) {
 	u := &futago.JobUnit{Job: futago.Job{ID: "u", Run: &futago.JobCommand{Command: "x {{session.day}}"}}}
 	noon := time.Date(2027, 1, 4, 17, 0, 0, 0, time.UTC)
 	for hours, want := range map[[2]int]string{{9, 10}: "", {9, 14}: "again today", {14, 9}: "no longer runs today", {14, 22}: "business day 2027-01-05"} {
-		got := at(hours[1]).Warnings(private.Key{}, at(hours[0]), u, noon)
+		got := at(hours[1]).Warnings(at(hours[0]), u, noon)
 		if len(got) != min(len(want), 1) || !strings.Contains(fmt.Sprint(got), want) {
 			t.Errorf("%v: got %q, want %q", hours, got, want)
 		}
@@ -42,7 +41,7 @@ func TestEarlyClocks(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got []string
-		for _, text := range x.Warnings(private.Key{}, nil, u, time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC)) {
+		for _, text := range x.Warnings(nil, u, time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC)) {
 			got = append(got, text[strings.LastIndex(text, " ")+1:])
 		}
 		if strings.Join(got, " ") != want {

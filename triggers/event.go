@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/internal/trap/trapview"
 	"github.com/futago/futago/jobs"
@@ -17,14 +16,9 @@ import (
 // feed itself.
 const Topic = "triggers"
 
-// Match returns what the trigger knows of an event, nil when it is not for it. Whether the
-// event is from the right nodes is not looked at.
-func (x *Trigger) Match(id uint64, at time.Time, t *futago.Trap) map[string]string {
-	return x.MatchWithin(private.Key{}, &compiled.Allowance{}, id, at, t)
-}
-
-// MatchWithin is Match with a limit on the pattern's time. It returns nil if that is exceeded.
-func (x *Trigger) MatchWithin(_ private.Key, a *compiled.Allowance, id uint64, at time.Time, t *futago.Trap) map[string]string {
+// Match returns what the trigger knows of an event, nil when it is not for it, or when the pattern
+// exceeds its allowance of time. Whether the event is from the right nodes is not looked at.
+func (x *Trigger) Match(a *compiled.Allowance, id uint64, at time.Time, t *futago.Trap) map[string]string {
 	own := t.Kind == futago.KindInternal
 	switch {
 	case own && t.Own != nil && t.Own.Topic == Topic,

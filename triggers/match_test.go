@@ -13,7 +13,7 @@ func TestMatch_TagsAndRefusals(t *testing.T) {
 		re, _ := compiled.Regexp(pattern)
 		x := Trigger{pattern: re}
 		x.Event = &futago.TriggerEvent{}
-		return x.Match(1, time.Time{}, &t)
+		return x.Match(&compiled.Allowance{}, 1, time.Time{}, &t)
 	}
 	tagged := futago.Trap{Kind: futago.KindSyslog, Message: "sda failed", Syslog: &futago.SyslogFields{App: "smartd", ProcID: "7"}}
 	for _, prefix := range []string{`^`, `^smartd: `, `^smartd\[7\]: `} {

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 )
 
 func (s *Step) miss(x *Trigger, values map[string]string, due time.Time, obstacle *futago.Fact) {
@@ -32,7 +31,7 @@ func appendLatest(list []time.Time, t time.Time) []time.Time {
 
 // Restored is the first step of a schedule after a restore. Its Missed are the runs that were due
 // since the time that the backup knows: the lost cluster may or may not have started them.
-func (x *Trigger) Restored(_ private.Key, s futago.TriggerState, known time.Time, now Now) Step {
+func (x *Trigger) Restored(s futago.TriggerState, known time.Time, now Now) Step {
 	if x.File != nil { // one record stands for whatever has arrived
 		step := Step{State: s}
 		step.miss(x, map[string]string{"name": x.Name}, time.Time{}, nil)

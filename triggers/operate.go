@@ -7,13 +7,12 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/private"
 )
 
 const makeUpAdvice = "to make up a cancelled run, use futago jobs run with --day, and --skip to leave out jobs"
 
 // Operate changes one planned run. It returns the transition to commit, and the run as it is planned then.
-func (x *Trigger) Operate(_ private.Key, s futago.TriggerState, op batch.PlanOperation, by string, now time.Time) (step Step, run futago.PlannedStart, _ error) {
+func (x *Trigger) Operate(s futago.TriggerState, op batch.PlanOperation, by string, now time.Time) (step Step, run futago.PlannedStart, _ error) {
 	if x.schedule == nil || x.Disabled {
 		return step, run, invalid("trigger %s is not an enabled schedule, so it has no planned runs", x.Name)
 	}
@@ -67,7 +66,7 @@ func (x *Trigger) selectRun(s futago.TriggerState, op batch.PlanOperation, now t
 		return none, invalid("trigger %s has several runs then", x.Name).WithAction("give the date and time from futago trigger plan")
 	}
 	c := slices.MinFunc(runs, func(a, b batch.Change) int { return a.At.Compare(b.At) })
-	if op.Verb == "move" && !op.To.Equal(c.At) && !op.To.Equal(c.Due) && len(x.Starts(private.Key{}, s, op.To, op.To.Add(1), 1)) > 0 {
+	if op.Verb == "move" && !op.To.Equal(c.At) && !op.To.Equal(c.Due) && len(x.Starts(s, op.To, op.To.Add(1), 1)) > 0 {
 		return none, invalid("trigger %s already has a run at %s", x.Name, clock(x.local(op.To))).WithAction("choose another time, or cancel this run")
 	}
 	return c, nil

@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 )
 
 // Step is what becomes of a trigger at one moment.
@@ -215,7 +214,7 @@ func (x *Trigger) OnFile(s futago.TriggerState, age time.Duration, values map[st
 }
 
 // Turn returns the step that starts the session of a waiting file. It reports false while the file must wait.
-func (x *Trigger) Turn(_ private.Key, s futago.TriggerState, values map[string]string, now Now) (step Step, ok bool) {
+func (x *Trigger) Turn(s futago.TriggerState, values map[string]string, now Now) (step Step, ok bool) {
 	step.State = s
 	if x.closed(&step.State, now) != "" {
 		return step, false
@@ -225,7 +224,7 @@ func (x *Trigger) Turn(_ private.Key, s futago.TriggerState, values map[string]s
 }
 
 // TooLate reports whether a file that was found some time ago may no longer start a session by itself.
-func (x *Trigger) TooLate(_ private.Key, age time.Duration) bool { return age > x.late }
+func (x *Trigger) TooLate(age time.Duration) bool { return age > x.late }
 
 // start begins a session, or counts a reason that comes at the wrong time.
 func (s *Step) start(x *Trigger, now Now, values map[string]string) {

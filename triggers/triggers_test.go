@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/triggers"
 )
 
@@ -269,14 +270,14 @@ func TestMatch(t *testing.T) {
 		{"from another one", futago.TriggerEvent{Source: "198.51.100.1"}, syslog(0, "x"), false},
 		{"another message", futago.TriggerEvent{Pattern: "^y"}, syslog(0, "x"), false},
 	} {
-		if got := ready(t, futago.Trigger{Event: &tt.rule}).Match(1, noon, tt.trap) != nil; got != tt.want {
+		if got := ready(t, futago.Trigger{Event: &tt.rule}).Match(&compiled.Allowance{}, 1, noon, tt.trap) != nil; got != tt.want {
 			t.Errorf("%s: %v", tt.name, got)
 		}
 	}
 	x := ready(t, futago.Trigger{Event: &futago.TriggerEvent{Pattern: `disk (?P<disk>\w+)( on (?P<where>\w+))?`}, Start: futago.JobStart{
 		Variables: map[string]string{"DISK": "/dev/{{trigger.disk}}", "PLAIN": "{ }"},
 	}})
-	values := x.Match(7, noon, syslog(3, "disk sda\x00 fails"))
+	values := x.Match(&compiled.Allowance{}, 7, noon, syslog(3, "disk sda\x00 fails"))
 	want := map[string]string{
 		"name": "x", "event": "7", "kind": "syslog", "severity": "err", "source": "192.0.2.7", "host": "web1", "node": "", "message": "disk sda fails",
 		"at": "2027-01-29T12:00:00Z", "disk": "sda", "where": "",
@@ -288,7 +289,7 @@ func TestMatch(t *testing.T) {
 		t.Error(d)
 	}
 	// Who has seen how an order contains a secret must not have it opened by an event.
-	if got := x.Match(8, noon, syslog(3, "disk sda {{sealed:AAAA}}"))["message"]; got != "disk sda {{ sealed:AAAA}}" {
+	if got := x.Match(&compiled.Allowance{}, 8, noon, syslog(3, "disk sda {{sealed:AAAA}}"))["message"]; got != "disk sda {{ sealed:AAAA}}" {
 		t.Errorf("a secret would be put into %q", got)
 	}
 }

@@ -6,12 +6,11 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
 // Line returns the line of a field in the document with this name, or 0.
-func Line(_ private.Key, file []byte, name string, path []string) int {
+func Line(file []byte, name string, path []string) int {
 	text, _ := textfile.Decode(file) // the file was read before
 	docs, _ := parse(text)
 	for _, d := range docs {

@@ -4,13 +4,11 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
-
-	"github.com/futago/futago/internal/private"
 )
 
 func TestWritePortable(t *testing.T) {
 	var got strings.Builder
-	err := WritePortable(private.Key{}, &got, []json.RawMessage{[]byte(`{"on":["No","12:30","=","node",-1.5,7,true,null]}`)})
+	err := WritePortable(&got, []json.RawMessage{[]byte(`{"on":["No","12:30","=","node",-1.5,7,true,null]}`)})
 	const want = `"on":
 - "No"
 - "12:30"

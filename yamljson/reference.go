@@ -8,13 +8,12 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/secretref"
 )
 
 // ReadWithReferences is [ReadList] for a file that can have secret references in place of
 // strings. It uses the string that resolve returns for each.
-func ReadWithReferences(_ private.Key, file []byte, list reflect.Value, resolve func(secretref.Reference) string) error {
+func ReadWithReferences(file []byte, list reflect.Value, resolve func(secretref.Reference) string) error {
 	return readList(file, list, resolve)
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/readonly"
 	"github.com/futago/futago/internal/text/textfile"
@@ -69,7 +68,7 @@ func marksOfOutput(object *yaml.Node) (m readonly.Marks) {
 }
 
 // FirstFields returns the names of the fields of a file's first object, or nil if it cannot be parsed.
-func FirstFields(_ private.Key, file []byte) []string {
+func FirstFields(file []byte) []string {
 	text, err := textfile.Decode(file)
 	if err != nil {
 		return nil

@@ -12,13 +12,12 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
 // Respell rewrites JSON that spells its values as a file may, into the JSON of the type t. Missing and null
 // members stay so, and so do the top-level members in extra. On an error it returns the path of the field.
-func Respell(_ private.Key, doc json.RawMessage, t reflect.Type, extra []string) (_ json.RawMessage, field string, _ error) {
+func Respell(doc json.RawMessage, t reflect.Type, extra []string) (_ json.RawMessage, field string, _ error) {
 	r := respeller{extra: extra}
 	out, err := r.value(doc, t, place{})
 	return out, r.failed, err

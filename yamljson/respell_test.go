@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -32,7 +31,7 @@ func TestRespell(t *testing.T) {
 		`{"every":30}`:                                   "every: this value cannot be used",
 		`{"limits":{"a":{"warnin":1}}}`:                  `limits.a.warnin: there is no field "warnin" here; did you mean warning?`,
 	} {
-		out, field, err := yamljson.Respell(private.Key{}, json.RawMessage(doc), reflect.TypeFor[respelt](), []string{"add"})
+		out, field, err := yamljson.Respell(json.RawMessage(doc), reflect.TypeFor[respelt](), []string{"add"})
 		got := string(out)
 		if err != nil {
 			got = fmt.Sprint(field, ": ", err)
@@ -49,7 +48,7 @@ func FuzzRespell(f *testing.F) {
 		if !json.Valid([]byte(doc)) {
 			return
 		}
-		out, _, err := yamljson.Respell(private.Key{}, json.RawMessage(doc), reflect.TypeFor[respelt](), nil)
+		out, _, err := yamljson.Respell(json.RawMessage(doc), reflect.TypeFor[respelt](), nil)
 		if err == nil && !json.Valid(out) {
 			t.Errorf("%s became %s", doc, out)
 		}

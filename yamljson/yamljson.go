@@ -20,7 +20,6 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/errplace"
 	"github.com/futago/futago/internal/text/secretref"
 	"github.com/futago/futago/internal/text/textfile"
@@ -48,14 +47,14 @@ func ReadOne[T any](file []byte) (v T, err error) {
 // Read returns the documents of a file, which are separated by "---". Empty ones are left
 // out. It fails with CodeInvalid.
 func Read[T any](file []byte) (list []T, err error) {
-	if err := ReadList(private.Key{}, file, reflect.ValueOf(&list).Elem()); err != nil {
+	if err := ReadList(file, reflect.ValueOf(&list).Elem()); err != nil {
 		return nil, err
 	}
 	return list, nil
 }
 
 // ReadList is Read into a slice whose type is known only at run time.
-func ReadList(_ private.Key, file []byte, list reflect.Value) error { return readList(file, list, nil) }
+func ReadList(file []byte, list reflect.Value) error { return readList(file, list, nil) }
 
 func readList(file []byte, list reflect.Value, resolve func(secretref.Reference) string) error {
 	text, err := textfile.Decode(file)
@@ -272,7 +271,7 @@ func Write[T any](w io.Writer, list []T) error { return write(w, list, plain) }
 
 // WritePortable is Write for other programs. It also quotes the strings that a YAML 1.1
 // parser, such as that of Python and Ansible, reads as another type: on, no, 12:30.
-func WritePortable[T any](_ private.Key, w io.Writer, list []T) error {
+func WritePortable[T any](w io.Writer, list []T) error {
 	return write(w, list, func(n *yaml.Node) {
 		plain(n)
 		quoteAmbiguous(n)

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago/agent/internal/filename"
-	"github.com/futago/futago/internal/private"
 )
 
 // Pattern is a path whose last element may have * and ?.
@@ -40,7 +39,7 @@ func (p Pattern) matches(name string) bool {
 }
 
 // Matches reports whether a file of the pattern's directory fits.
-func (p Pattern) Matches(_ private.Key, file string) bool { return p.matches(filepath.Base(file)) }
+func (p Pattern) Matches(file string) bool { return p.matches(filepath.Base(file)) }
 
 // Files returns what there is, by name; directories do not count. Links are followed. When
 // the directory is missing, the error is [fs.ErrNotExist].

@@ -8,12 +8,11 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/uplink"
 	"github.com/futago/futago/cluster/enrol"
-	"github.com/futago/futago/internal/private"
 )
 
 // Covers reports whether an enrolment would only duplicate this identity: the token's cluster
 // still knows it, by the same names and for the same nodes. The token may be used up or expired.
-func (id *Identity) Covers(ctx context.Context, _ private.Key, e Enrolment) (bool, error) {
+func (id *Identity) Covers(ctx context.Context, e Enrolment) (bool, error) {
 	t, err := enrol.Parse(e.Token)
 	if err != nil || t.Pin != id.pin || e.Name != id.name {
 		return false, err
@@ -25,13 +24,13 @@ func (id *Identity) Covers(ctx context.Context, _ private.Key, e Enrolment) (boo
 	if uplink.Passing(err) {
 		return false, err
 	}
-	grant := t.Claims(private.Key{})
+	grant := t.Claims()
 	return err == nil && slices.EqualFunc(known.KnownAs, e.HostNames, strings.EqualFold) &&
 		slices.Equal(slices.Sorted(slices.Values(grant.Facilities)), slices.Sorted(slices.Values(known.Facilities))), nil
 }
 
 // Readdress adds the addresses in a token that [Identity.Covers] has accepted, and reports whether any was new.
-func (id *Identity) Readdress(_ private.Key, token string) (bool, error) {
+func (id *Identity) Readdress(token string) (bool, error) {
 	t, err := enrol.Parse(token)
 	known := id.Managers()
 	added := slices.DeleteFunc(t.Managers, func(address string) bool { return slices.Contains(known, address) })

@@ -7,35 +7,34 @@ import (
 	"slices"
 
 	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/internal/private"
 )
 
 var errReplaced = errors.New("the host was enrolled again")
 
 // ID is how the managers know the agent.
-func (id *Identity) ID(private.Key) string { return id.agent }
+func (id *Identity) ID() string { return id.agent }
 
 // Replaced reports whether the data directory holds the identity of a later enrolment.
-func (id *Identity) Replaced(private.Key) bool {
+func (id *Identity) Replaced() bool {
 	var r record
-	b, err := atomicfile.ReadSummed(id.Path(private.Key{}))
+	b, err := atomicfile.ReadSummed(id.Path())
 	return err == nil && json.Unmarshal(b, &r) == nil && r.ID != id.agent
 }
 
 // update saves a change, unless that would undo a later enrolment.
 func (id *Identity) update() error {
-	if id.Replaced(private.Key{}) {
+	if id.Replaced() {
 		return errReplaced
 	}
 	return id.save()
 }
 
 // Readdressed reports whether another process has added addresses of the managers.
-func (id *Identity) Readdressed(private.Key) bool {
+func (id *Identity) Readdressed() bool {
 	id.mu.Lock()
 	defer id.mu.Unlock()
 	var r record
-	b, err := atomicfile.ReadSummed(id.Path(private.Key{}))
+	b, err := atomicfile.ReadSummed(id.Path())
 	if err != nil || json.Unmarshal(b, &r) != nil {
 		return false
 	}
@@ -44,4 +43,4 @@ func (id *Identity) Readdressed(private.Key) bool {
 }
 
 // Path returns the file that stores the identity.
-func (id *Identity) Path(private.Key) string { return filepath.Join(id.dir, file) }
+func (id *Identity) Path() string { return filepath.Join(id.dir, file) }

@@ -3,12 +3,10 @@ package journal
 import (
 	"os"
 	"path/filepath"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // InUse reports whether an agent has the directory open, even one in another PID namespace.
-func InUse(_ private.Key, dir string) bool {
+func InUse(dir string) bool {
 	f, err := os.OpenFile(filepath.Join(dir, "lock"), os.O_RDWR, 0)
 	if err != nil {
 		return false

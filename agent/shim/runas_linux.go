@@ -2,12 +2,10 @@ package shim
 
 import (
 	"os/exec"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // RunAs makes cmd run as a user, in the same way as the commands of jobs. It needs cmd.SysProcAttr.
-func RunAs(_ private.Key, cmd *exec.Cmd, user string) error {
+func RunAs(cmd *exec.Cmd, user string) error {
 	u, err := findUser(user)
 	if err == nil {
 		cmd.SysProcAttr.Credential, cmd.Env = u.as, append(cmd.Environ(), u.env...)

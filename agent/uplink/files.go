@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // partTimeout is how long a part of a file may take: [futago.MaxFilePart] over 100 kbit/s.
@@ -37,7 +37,7 @@ func (u *Uplink) Get(ctx context.Context, path string, buf []byte, again func(er
 }
 
 func (u *Uplink) part(ctx context.Context, r *request, again func(error)) error {
-	return u.repeat(ctx, func() error { return u.try(ctx, r) }, func(err error) bool {
+	return u.Repeat(ctx, func() error { return u.try(ctx, r) }, func(err error) bool {
 		if !Passing(err) || futago.CodeOf(err) == futago.CodeStorageFull {
 			return false
 		}

@@ -21,7 +21,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/private"
 )
 
 // Bounds of what happens on a connection.
@@ -222,7 +221,7 @@ type request struct {
 func (u *Uplink) try(ctx context.Context, r *request) error {
 	manager := u.Manager()
 	leader, err := u.ask(ctx, manager, r)
-	if StartWaits(private.Key{}, err) {
+	if StartWaits(err) {
 		return err
 	}
 	if (Passing(err) || futago.CodeOf(err) == futago.CodeUnauthorized) && ctx.Err() == nil {
@@ -309,19 +308,11 @@ func (u *Uplink) Pause(tries int) time.Duration {
 // Send repeats a request until a manager has taken it or refuses it for good, or until ctx
 // ends.
 func (u *Uplink) Send(ctx context.Context, path string, in, out any) error {
-	return u.SendNoting(ctx, private.Key{}, path, in, out, func(error) {})
+	return u.Repeat(ctx, func() error { return u.Try(ctx, path, in, out, 0) }, Passing)
 }
 
-// SendNoting is Send that gives the outcome of each attempt to note.
-func (u *Uplink) SendNoting(ctx context.Context, _ private.Key, path string, in, out any, note func(error)) error {
-	return u.repeat(ctx, func() error {
-		err := u.Try(ctx, path, in, out, 0)
-		note(err)
-		return err
-	}, Passing)
-}
-
-func (u *Uplink) repeat(ctx context.Context, try func() error, passing func(error) bool) error {
+// Repeat calls try, with growing pauses, until it succeeds, its error is not passing, or ctx ends.
+func (u *Uplink) Repeat(ctx context.Context, try func() error, passing func(error) bool) error {
 	for tries := 0; ; tries++ {
 		err := try()
 		if ctx.Err() != nil {

@@ -4,11 +4,10 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/fact/owed"
-	"github.com/futago/futago/internal/private"
 )
 
 // StartWaits reports whether the leader has postponed one run's start. That is no fault of the manager,
 // so other requests stay with it, and do not wait.
-func StartWaits(_ private.Key, err error) bool {
+func StartWaits(err error) bool {
 	return fact.Is(fact.InError(err), finding.LostRun, owed.FileOpen, owed.FileAway, owed.FileUnchecked)
 }

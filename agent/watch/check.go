@@ -14,14 +14,13 @@ import (
 	"github.com/futago/futago/agent/glob"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/owed"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/text/bytetext"
 )
 
 // CheckFile returns why an order must not start with what the path of its arrival holds now.
 // It waits for a writer. The leader has a file on another node checked before it grants the start.
-func (w *Watches) CheckFile(_ private.Key, node futago.FacilityID, o *futago.RunOrder) error {
+func (w *Watches) CheckFile(node futago.FacilityID, o *futago.RunOrder) error {
 	c, found := consumed.CheckOf(o)
 	if !found || c.Node != node {
 		return nil
@@ -151,7 +150,7 @@ func (w *Watches) watchersOf(c *consumed.Check) (list []*watcher) {
 	for _, x := range w.all {
 		f, active := x.watch()
 		switch {
-		case !active || f.Facility != c.Node || !glob.New(filepath.FromSlash(f.Path)).Matches(private.Key{}, bytetext.Decode(c.Path)):
+		case !active || f.Facility != c.Node || !glob.New(filepath.FromSlash(f.Path)).Matches(bytetext.Decode(c.Path)):
 		case f.Trigger == c.Trigger:
 			return []*watcher{x}
 		default:

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/agent/glob"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/text/bytetext"
 )
@@ -88,7 +87,7 @@ func (s *scanner) handledBefore(path string, f consumed.File, first bool) bool {
 
 // predates reports whether a file was already there when an edit made it match.
 func predates(path string, edit consumed.Edit) bool {
-	if edit.Former == "" || glob.New(edit.Former).Matches(private.Key{}, bytetext.Decode(path)) {
+	if edit.Former == "" || glob.New(edit.Former).Matches(bytetext.Decode(path)) {
 		return false
 	}
 	return arrivedBefore(path, edit.At)

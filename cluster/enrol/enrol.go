@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // Path is where managers answer a [futago.Enrolment], on their API port.
@@ -43,7 +42,7 @@ func (t Token) Encode() (string, error) {
 }
 
 // Claims returns what the token says that it allows, unverified. A damaged one claims nothing.
-func (t Token) Claims(private.Key) (claims futago.AgentToken) {
+func (t Token) Claims() (claims futago.AgentToken) {
 	text, _, _ := strings.Cut(t.Grant, ".")
 	doc, _ := base64.RawURLEncoding.DecodeString(text)
 	_ = json.Unmarshal(doc, &claims)

@@ -21,7 +21,6 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/internal/host/quietconn"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/quiet"
 )
 
@@ -54,7 +53,7 @@ func NewDialer(clusterID string, keys *cluster.Keys, addrs map[futago.MemberID]s
 }
 
 // UseBook makes the Dialer use the members' last known addresses while DNS is down.
-func (d *Dialer) UseBook(_ private.Key, b *dial.Book) { d.book.Store(b) }
+func (d *Dialer) UseBook(b *dial.Book) { d.book.Store(b) }
 
 // SetAddress tells where a member is, from now on.
 func (d *Dialer) SetAddress(m futago.MemberID, addr string) {

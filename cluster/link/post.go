@@ -7,11 +7,10 @@ import (
 	"net/http"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // Post sends a body to a route of [Link.Handle] on another manager, and decodes its JSON answer.
-func Post[Answer any](ctx context.Context, _ private.Key, d *Dialer, to futago.MemberID, path string, body []byte) (a Answer, _ error) {
+func Post[Answer any](ctx context.Context, d *Dialer, to futago.MemberID, path string, body []byte) (a Answer, _ error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://member"+path, bytes.NewReader(body))
 	if err != nil {
 		return a, err

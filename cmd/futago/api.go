@@ -15,7 +15,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/manager"
@@ -121,7 +120,7 @@ func printRecord[T any](e *env, v T) error {
 		fmt.Fprintln(e.out, "---")
 	}
 	e.printedYAML = true
-	return yamljson.WritePortable(private.Key{}, e.out, []T{v})
+	return yamljson.WritePortable(e.out, []T{v})
 }
 
 // zoned is the title of a column of local times.
@@ -155,4 +154,4 @@ func newKey() string {
 	return hex.EncodeToString(b[:])
 }
 
-func cutOff(c *client.Client) bool { return c.CutOff(private.Key{}) }
+func cutOff(c *client.Client) bool { return c.CutOff() }

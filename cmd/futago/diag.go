@@ -19,7 +19,6 @@ import (
 	"github.com/futago/futago/diag"
 	"github.com/futago/futago/diary"
 	"github.com/futago/futago/internal/failover/nodehost"
-	"github.com/futago/futago/internal/private"
 )
 
 type diagCmd struct {
@@ -120,7 +119,7 @@ func (c *diagCmd) archive(e *env, since time.Time) error {
 	defer body.Close()
 	var scripts []diag.Source
 	if len(e.global.API) == 0 { // the manager's user may not read the journal
-		scripts = diag.GroupScripts(e.ctx, private.Key{}, since)
+		scripts = diag.GroupScripts(e.ctx, since)
 	}
 	return c.write(e, func(w io.Writer) error {
 		if scripts == nil {
@@ -128,7 +127,7 @@ func (c *diagCmd) archive(e *env, since time.Time) error {
 			return err
 		}
 		a := diag.New(w, time.Now())
-		if err := a.Copy(private.Key{}, body); err != nil {
+		if err := a.Copy(body); err != nil {
 			return err
 		}
 		return errors.Join(a.Add("", scripts...), a.Close())
@@ -148,7 +147,7 @@ func (c *diagCmd) archiveAlone(e *env, since time.Time) error {
 			cfg, err := loadHostConfig(c.Config)
 			return errors.Join(err, toml.NewEncoder(w).Encode(cfg))
 		}})
-		err = errors.Join(err, a.Add("", diag.GroupScripts(e.ctx, private.Key{}, since)...))
+		err = errors.Join(err, a.Add("", diag.GroupScripts(e.ctx, since)...))
 		return errors.Join(err, a.Add("host", diag.Host(e.global.Dir)...), a.Close())
 	})
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/display"
 )
 
@@ -43,7 +42,7 @@ func (c *displayCreateCmd) Run(e *env) error {
 	}
 	return call(e, func(cl *client.Client, out *display.Link) error {
 		path := objectPath(display.Displays.Info, c.Name)
-		err := cl.Do(client.WithAbsence(e.ctx, private.Key{}), http.MethodPut, path, newKey(), d, nil)
+		err := cl.Do(client.WithAbsence(e.ctx), http.MethodPut, path, newKey(), d, nil)
 		if e.written.Status == http.StatusPreconditionFailed {
 			return futago.Errorf(futago.CodeConflict, "display %q exists already", c.Name).WithAction("see futago display link %s", c.Name)
 		}

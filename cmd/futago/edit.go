@@ -22,7 +22,6 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/mergepatch"
@@ -89,7 +88,7 @@ func editObject(e *env, k resource.Kind, name string) error {
 		return err
 	}
 	defer cl.Close()
-	ctx, d := client.WithRevision(e.ctx, private.Key{}), draft{kind: k, name: name}
+	ctx, d := client.WithRevision(e.ctx), draft{kind: k, name: name}
 	if err := cl.Get(ctx, objectPath(k.Describe(), name), nil, &d.stored); err != nil {
 		return err
 	}
@@ -158,7 +157,7 @@ func (d draft) parse(text []byte) (json.RawMessage, error) {
 		t = reflect.TypeFor[httpapi.NodeView]()
 	}
 	list := reflect.New(reflect.SliceOf(t)).Elem()
-	if err := yamljson.ReadList(private.Key{}, text, list); err != nil {
+	if err := yamljson.ReadList(text, list); err != nil {
 		return nil, err
 	} else if list.Len() != 1 {
 		return nil, futago.Errorf(futago.CodeInvalid, "the file has %d documents, so nothing was changed", list.Len())

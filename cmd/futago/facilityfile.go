@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/yamljson"
 )
@@ -33,7 +32,7 @@ func setFacilityFile[T any](e *env, f dryRunFlag, file, collection string, idOf 
 	if err != nil {
 		return err
 	}
-	if formatOf("", file) == "csv" || !slices.Contains(yamljson.FirstFields(private.Key{}, text), "id") {
+	if formatOf("", file) == "csv" || !slices.Contains(yamljson.FirstFields(text), "id") {
 		return (&repositoryImportCmd{File: file, DryRun: f.DryRun}).send(e, text)
 	}
 	object, err := configdir.ReadOne[T](&e.secrets, file, text)

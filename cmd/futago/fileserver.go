@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/nodehost"
@@ -54,7 +55,7 @@ func (c *monitorCmd) Run(e *env, k *kong.Context) error {
 			defer cancel()
 			message := groupdef.MonitorMessage{Severity: s, Text: text, At: time.Now()}
 			if nodehost.SendMessage(ctx, nodeRunDir(), message) != nil {
-				_ = local.Report(ctx, e.global.Dir, groupdef.MonitorTopic, s, text) // no manager runs here, as a rule
+				_ = local.Report(ctx, e.global.Dir, control.Report{Topic: groupdef.MonitorTopic, Severity: s, Message: text}) // no manager runs here, as a rule
 			}
 		},
 	}.Run(e.ctx))

@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cluster/enrol"
-	"github.com/futago/futago/internal/private"
 	agentfleet "github.com/futago/futago/internal/run/fleet"
 )
 
@@ -63,7 +62,7 @@ type agentTokensRevokeCmd struct {
 // Run revokes the token.
 func (c *agentTokensRevokeCmd) Run(e *env) error {
 	if t, err := enrol.Parse(c.ID); err == nil {
-		c.ID = t.Claims(private.Key{}).ID
+		c.ID = t.Claims().ID
 	}
 	return call(e, func(cl *client.Client, _ *struct{}) error {
 		return cl.Do(e.ctx, http.MethodDelete, agentfleet.TokensPath+"/"+url.PathEscape(c.ID), newKey(), nil, nil)

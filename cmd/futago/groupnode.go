@@ -19,7 +19,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/failover/nodehost"
 	"github.com/futago/futago/internal/failover/reset"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/effect"
 )
 
@@ -57,7 +56,7 @@ func (c *groupsServeCmd) serveNode(e *env) error {
 	}
 	o.Host, o.Leader = futago.MemberID(settings.Node), node
 	o.MirrorDir = filepath.Join(cfg.DataDir, "mirrors")
-	o.ReportFact = newGroupEvents(o.Logger, node.SendEvent).report
+	o.Report = newGroupEvents(o.Logger, node.SendEvent).report
 
 	var background sync.WaitGroup
 	defer background.Wait()
@@ -77,7 +76,7 @@ func reportReset(ctx context.Context, o *host.Options, dir string) {
 	}
 	if news {
 		f := reset.Fact(o.Host, last)
-		o.ReportFact(ctx, futago.SeverityWarning, fact.Text(f), f)
+		o.Report(ctx, futago.SeverityWarning, fact.Text(f), f)
 	}
 }
 
@@ -155,7 +154,7 @@ func (c *groupsEnableCmd) settings(e *env, cfg nodehost.Config) (nodehost.Config
 	if err != nil {
 		return cfg, err
 	}
-	served, err := agent.Nodes(e.ctx, private.Key{}, agentConfig)
+	served, err := agent.Nodes(e.ctx, agentConfig)
 	if err != nil {
 		return cfg, err
 	}

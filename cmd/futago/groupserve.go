@@ -26,7 +26,6 @@ import (
 	"github.com/futago/futago/internal/failover/reset"
 	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/internal/host/runstate"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/memlimit"
 )
 
@@ -71,8 +70,8 @@ func (c *groupsServeCmd) Run(e *env) error {
 	defer func() { w.Close() }() // its client may be replaced
 	w.Logger = o.Logger
 	o.Leader = w
-	o.ReportFact = newGroupEvents(o.Logger, func(ctx context.Context, r control.Report) error {
-		return local.ReportFact(ctx, private.Key{}, cfg.DataDir, r)
+	o.Report = newGroupEvents(o.Logger, func(ctx context.Context, r control.Report) error {
+		return local.Report(ctx, cfg.DataDir, r)
 	}).report
 	return c.serve(e, o, &cfg, (&guestReporter{members: w.members.Load}).report)
 }
@@ -170,7 +169,7 @@ func newWay(dir *cluster.Dir, cfg config.Config) *way {
 func (w *way) use(dir *cluster.Dir) {
 	n := dir.Node()
 	d := link.NewDialer(n.ClusterID, dir.Keys(), nil)
-	d.UseBook(private.Key{}, dial.Open(dir.Path(dial.File)))
+	d.UseBook(dial.Open(dir.Path(dial.File)))
 	d.SetFurther(n.Member.Peer(), w.cfg.Controller.PeerHosts())
 	w.dir, w.joined = dir, n.Directory
 	w.members.Store(d)

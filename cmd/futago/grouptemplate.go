@@ -5,7 +5,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/template"
-	"github.com/futago/futago/internal/private"
 )
 
 // groupsTemplateCmd has a flag for each of [template.Values].
@@ -60,7 +59,7 @@ func (c *groupsTemplateCmd) Run(e *env) error {
 func (c *groupsTemplateCmd) write(v template.Values) ([]byte, error) {
 	switch {
 	case c.Kind == "drbd":
-		return template.WriteMirror(private.Key{}, v, c.Hosts)
+		return template.WriteMirror(v, c.Hosts)
 	case len(c.Hosts) > 0, c.Mirror != "" && c.Device != "":
 		return nil, futago.Errorf(futago.CodeInvalid, "a mirror's --hosts and --device belong to futago groups template drbd")
 	}

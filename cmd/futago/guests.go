@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/guest/qemu"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/unixscript"
 	"github.com/futago/futago/internal/site/kinds"
 )
@@ -204,7 +203,7 @@ func (c *probeLoadCmd) Run(e *env) error {
 		if *out, err = c.await(e, cl, &p); err != nil || out.State != guest.Failed {
 			return err
 		}
-		stillOurs := client.WithMatch(e.ctx, private.Key{}, p.Revision())
+		stillOurs := client.WithMatch(e.ctx, p.Revision())
 		if previous != nil {
 			err = cl.Do(stillOurs, http.MethodPut, path, newKey(), previous, nil)
 		} else {
@@ -235,9 +234,9 @@ func (c *probeLoadCmd) store(e *env, cl *client.Client, p guest.Probe) (*guest.P
 		if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
 			return nil, err
 		}
-		asRead := client.WithAbsence(e.ctx, private.Key{})
+		asRead := client.WithAbsence(e.ctx)
 		if previous != nil {
-			asRead = client.WithMatch(e.ctx, private.Key{}, previous.Revision())
+			asRead = client.WithMatch(e.ctx, previous.Revision())
 		}
 		e.written.Status = 0
 		err = cl.Do(asRead, http.MethodPut, path, newKey(), p, nil)

@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/yamljson"
 )
@@ -118,7 +117,7 @@ func asCopy(e *env, cl *client.Client, u *futago.JobUnit) {
 	if u.Revision == 0 {
 		return
 	}
-	if _, err := cl.JobUnit(client.WithStrongReads(e.ctx, private.Key{}), u.ID); futago.CodeOf(err) == futago.CodeNotFound {
+	if _, err := cl.JobUnit(client.WithStrongReads(e.ctx), u.ID); futago.CodeOf(err) == futago.CodeNotFound {
 		fmt.Fprintf(e.err, "Note: unit %s does not exist, so its revision is ignored.\n", u.ID)
 		u.Revision = 0
 	}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -31,7 +30,7 @@ func chosenIn(path string) chosen {
 
 // inherit fills the other settings from a join token.
 func (own chosen) inherit(cfg config.Config, token string) (config.Config, error) {
-	next, err := cluster.Inherit(private.Key{}, token, cfg)
+	next, err := cluster.Inherit(token, cfg)
 	if own.timing {
 		next.Timing = cfg.Timing
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago/docs"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/manual"
 	"github.com/futago/futago/internal/text/lazy"
 )
@@ -19,7 +18,7 @@ var pageLink = lazy.MustCompile(`\[([^]]+)\]\(([a-z.-]+)\.md(#[^)]*)?\)`)
 // The empty topic is the table of contents.
 func manualPage(topic string) (page string, found bool) {
 	name := cmp.Or(strings.TrimSuffix(strings.TrimPrefix(topic, "docs/"), ".md"), "README")
-	text, err := fs.ReadFile(docs.Pages(private.Key{}), name+".md")
+	text, err := fs.ReadFile(docs.Pages(), name+".md")
 	if err != nil {
 		return "", false
 	}
@@ -48,7 +47,7 @@ func manualContents(page string) string {
 }
 
 func manualTopics() []string {
-	pages, _ := fs.Glob(docs.Pages(private.Key{}), "*.md") // the pattern is valid
+	pages, _ := fs.Glob(docs.Pages(), "*.md") // the pattern is valid
 	for i, page := range pages {
 		pages[i] = strings.TrimSuffix(page, ".md")
 	}

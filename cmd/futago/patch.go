@@ -9,7 +9,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/mergepatch"
 )
 
@@ -73,11 +72,11 @@ func (p patch) send(e *env, cl *client.Client, out any) error {
 
 // writeBack merges the patch here, for a manager before 0.6.0. It fails if the object changes meanwhile.
 func (p patch) writeBack(e *env, cl *client.Client, out any) error {
-	ctx := client.WithRevision(e.ctx, private.Key{})
+	ctx := client.WithRevision(e.ctx)
 	var stored json.RawMessage
 	err := cl.Get(ctx, p.path, url.Values{"consistency": {"strong"}}, &stored)
 	if p.blank != nil && futago.CodeOf(err) == futago.CodeNotFound {
-		ctx = client.WithAbsence(ctx, private.Key{})
+		ctx = client.WithAbsence(ctx)
 		stored, err = json.Marshal(p.blank)
 	}
 	if err != nil {

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/private"
 )
 
 // chronicle tells how a session goes on, a line for each thing that happens.
@@ -106,7 +105,7 @@ func currentSession(e *env, cl *client.Client, id string) (futago.SessionDetail,
 	s, err := cl.Session(e.ctx, id)
 	ended := err == nil && s.Whole.State == futago.JobEnded
 	if ended || futago.CodeOf(err) == futago.CodeNotFound {
-		return cl.Session(client.WithStrongReads(e.ctx, private.Key{}), id)
+		return cl.Session(client.WithStrongReads(e.ctx), id)
 	}
 	return s, err
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/limits"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/readonly"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/yamljson"
@@ -36,7 +35,7 @@ func readLimited(name string) (b []byte, err error) {
 // object, and names the command that prints one.
 func readDefinitions(e *env, name string) ([]byte, error) {
 	text, err := readFile(name)
-	if err != nil || !readonly.OnlyReport(yamljson.FirstFields(private.Key{}, text)) {
+	if err != nil || !readonly.OnlyReport(yamljson.FirstFields(text)) {
 		return text, err
 	}
 	noun := e.command[:strings.LastIndex(e.command, " ")+1]

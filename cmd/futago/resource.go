@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/configdir"
@@ -210,7 +209,7 @@ func withPlace(err error, paths []string, texts [][]byte) error {
 // withLine adds the line of the field that a manager has refused.
 func withLine(err error, file []byte) error {
 	if m := fieldError().FindStringSubmatch(fmt.Sprint(err)); m != nil && futago.CodeOf(err) == futago.CodeInvalid {
-		if line := yamljson.Line(private.Key{}, file, m[1], pathStep().FindAllString(m[2], -1)); line > 0 {
+		if line := yamljson.Line(file, m[1], pathStep().FindAllString(m[2], -1)); line > 0 {
 			return fmt.Errorf("line %d: %w", line, err)
 		}
 	}

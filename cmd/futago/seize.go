@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/private"
 	losthistory "github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/manager/repair"
 )
@@ -68,7 +67,7 @@ func (c *seizeCmd) Run(e *env) error {
 	if c.Follow {
 		return repair.Follow(d, another)
 	}
-	rec, err := repair.SeizeFrom(e.ctx, private.Key{}, d, another, futago.MemberID(c.ConfirmOff), c.NoLoss)
+	rec, err := repair.Seize(e.ctx, d, another, futago.MemberID(c.ConfirmOff), c.NoLoss)
 	if err == nil {
 		fmt.Fprintf(e.out, "The record is now: %s.\nStart this manager. If the other one still has its data, run futago seize --follow there "+
 			"before you start it;\notherwise rejoin it (futago token join --member %s).\n", rec, n.Member.Peer())

@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/yamljson"
@@ -96,7 +95,7 @@ func (c *settingsApplyCmd) document(e *env, b []byte) (json.RawMessage, error) {
 	}
 	var doc json.RawMessage
 	notJSON := json.Unmarshal([]byte(text), &doc)
-	if notJSON != nil && yamljson.FirstFields(private.Key{}, b) == nil {
+	if notJSON != nil && yamljson.FirstFields(b) == nil {
 		return nil, futago.Errorf(futago.CodeInvalid, "%s is not a valid JSON document", c.File).Wrap(notJSON)
 	}
 	resolved, err := resolveDocument[futago.IntakeSettings](e, c.File, b)

@@ -6,19 +6,18 @@ import (
 	"slices"
 
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/yamljson"
 )
 
 // withRevision returns the context and the body of the request that replaces the settings at a path.
 // The API requires a revision, so a file that names none gets the current one.
 func withRevision(e *env, cl *client.Client, path string, file []byte, body any) (context.Context, any, error) {
-	if slices.Contains(yamljson.FirstFields(private.Key{}, file), "revision") {
+	if slices.Contains(yamljson.FirstFields(file), "revision") {
 		return e.ctx, body, nil
 	}
-	ctx := client.WithRevision(e.ctx, private.Key{})
+	ctx := client.WithRevision(e.ctx)
 	var stored, fields map[string]json.RawMessage
-	if err := cl.Get(client.WithStrongReads(ctx, private.Key{}), path, nil, &stored); err != nil {
+	if err := cl.Get(client.WithStrongReads(ctx), path, nil, &stored); err != nil {
 		return nil, nil, err
 	}
 	text, err := json.Marshal(body)

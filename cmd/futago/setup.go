@@ -28,7 +28,6 @@ import (
 	"github.com/futago/futago/config"
 	floatingaddress "github.com/futago/futago/controller/address"
 	"github.com/futago/futago/internal/failover/nodehost"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/text/textfile"
 )
@@ -226,7 +225,7 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 			return futago.Errorf(futago.CodeInvalid, "the floating address %s is this host's own", address).WithAction("choose an unused address")
 		}
 		if c.Mode == modeCreate { // on a join, the first manager has it
-			if err := floatingaddress.Taken(private.Key{}, f, cfg.Floating.Interface); err != nil {
+			if err := floatingaddress.Taken(f, cfg.Floating.Interface); err != nil {
 				return err
 			}
 		}

@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/failover/single"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 )
 
@@ -55,7 +54,7 @@ func (c *setupCmd) clusterDifference(ctx context.Context, d *cluster.Dir) (strin
 
 // tokenDifference only reads the token, so it may be spent or expired.
 func tokenDifference(d *cluster.Dir, token string) (string, error) {
-	member, pin, err := cluster.JoinTarget(private.Key{}, token)
+	member, pin, err := cluster.JoinTarget(token)
 	switch {
 	case err != nil:
 		return "", err

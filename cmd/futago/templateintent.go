@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 )
 
 // sendIntent has the leader carry out an intent.
@@ -86,7 +85,7 @@ func storeMonitors(e *env, cl *client.Client, plan *templates.Plan) error {
 			others = append(others, m)
 			continue
 		}
-		ctx := client.WithRevision(e.ctx, private.Key{})
+		ctx := client.WithRevision(e.ctx)
 		path := objectPath(monitoring.Monitors.Info, m.Name)
 		var stored monitoring.Monitor
 		if err := cl.Get(ctx, path, url.Values{"consistency": {"strong"}}, &stored); err != nil {

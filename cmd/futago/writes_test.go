@@ -19,7 +19,6 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/kinds"
@@ -193,7 +192,7 @@ func argumentsOf(t *testing.T, command string) (arguments, object string, known 
 	}
 	info, name := k.Describe(), "x"
 	examples := reflect.New(reflect.SliceOf(k.Type())).Elem()
-	err := yamljson.ReadList(private.Key{}, []byte(info.Example), examples)
+	err := yamljson.ReadList([]byte(info.Example), examples)
 	if err != nil {
 		t.Fatalf("the example of %s: %v", info.Plural, err)
 	}

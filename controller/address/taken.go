@@ -5,13 +5,11 @@ import (
 	"time"
 
 	"github.com/vishvananda/netlink"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // Taken returns an error if another host answers for an address. It changes nothing, and leaves
 // other faults, such as a missing interface, to the controller.
-func Taken(_ private.Key, prefix netip.Prefix, device string) error {
+func Taken(prefix netip.Prefix, device string) error {
 	p := &place{prefix: prefix}
 	host, err := survey(&netlink.Handle{})
 	if err != nil || p.attach(host, device) != nil {

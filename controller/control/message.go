@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // Instant is a moment on this host's monotonic clock, which all its processes
@@ -89,7 +88,7 @@ type Pulse struct {
 
 // Next returns the time until the pulse after this one, given the usual interval. An idle standby
 // has no lease to renew and no write to watch, so it sends half as many.
-func (p *Pulse) Next(_ private.Key, self futago.MemberID, interval time.Duration) time.Duration {
+func (p *Pulse) Next(self futago.MemberID, interval time.Duration) time.Duration {
 	standby := p.Leader != "" && p.Leader != self
 	if standby && p.Writing == 0 && p.Applying == 0 {
 		return 2 * interval

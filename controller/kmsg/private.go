@@ -1,10 +1,8 @@
 package kmsg
 
-import "github.com/futago/futago/internal/private"
-
 // EventOf classifies one record of /dev/kmsg. A message without a class keeps its line, and
 // one from user space is empty.
-func EventOf(_ private.Key, raw []byte) Event {
+func EventOf(raw []byte) Event {
 	r, ok := parse(string(raw))
 	if !ok || !r.kernel {
 		return Event{}

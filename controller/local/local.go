@@ -14,7 +14,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/internal/private"
 )
 
 // SocketName is the controller's unix socket in the data directory.
@@ -58,12 +57,7 @@ func Rest(ctx context.Context, dir string) error {
 
 // Report brings an event of this host into the history, as soon as there is a manager. Its
 // time is that of the call.
-func Report(ctx context.Context, dir, topic string, severity futago.Severity, message string) error {
-	return ReportFact(ctx, private.Key{}, dir, control.Report{Topic: topic, Severity: severity, Message: message})
-}
-
-// ReportFact is [Report] for a message that may have a fact.
-func ReportFact(ctx context.Context, _ private.Key, dir string, r control.Report) error {
+func Report(ctx context.Context, dir string, r control.Report) error {
 	return request(ctx, localPatience, dir, http.MethodPost, ReportPath, r, nil)
 }
 

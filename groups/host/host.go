@@ -53,12 +53,9 @@ type Options struct {
 	// Guard makes the command of the guard, which calls [Guard]; nil for none.
 	Guard func() *exec.Cmd
 	// Report, when set, brings what this host does with a group by itself into the history. It
-	// may fail, and takes a second at most.
-	Report func(ctx context.Context, s futago.Severity, message string)
-	// ReportFact, when set, takes the place of Report, and also gets the message's fact. It may
-	// wait until ctx ends.
-	ReportFact func(ctx context.Context, s futago.Severity, message string, f *futago.Fact)
-	Logger     *slog.Logger
+	// may fail, or wait until ctx ends.
+	Report func(ctx context.Context, s futago.Severity, message string, f *futago.Fact)
+	Logger *slog.Logger
 	// Now is the monotonic clock, and Slept for how long the host has slept since its start,
 	// which that clock leaves out. Defaults are the host's.
 	Now   func() control.Instant

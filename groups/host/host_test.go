@@ -110,7 +110,7 @@ func TestHost_ForcedStop(t *testing.T) {
 	s := newSite(t)
 	told := make(chan string, 10)
 	s.start(func(o *Options) {
-		o.Report = func(_ context.Context, _ futago.Severity, message string) { told <- message }
+		o.Report = func(_ context.Context, _ futago.Severity, message string, _ *futago.Fact) { told <- message }
 	})
 	r := s.service("stubborn")
 	r.Exec.Start = "trap '' TERM; (setsid sh -c 'trap \"\" TERM; echo $$ >" + s.path("child") + "; while :; do sleep 0.1; done' &) ; echo $$ >" + s.path("stubborn") + "; while :; do sleep 0.1; done"

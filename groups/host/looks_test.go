@@ -71,7 +71,7 @@ func TestHost_Monitor(t *testing.T) {
 	c, told := &scenes{}, make(chan string, 10)
 	s.start(func(o *Options) {
 		o.Watch = c.open
-		o.Report = func(_ context.Context, _ futago.Severity, message string) { told <- message }
+		o.Report = func(_ context.Context, _ futago.Severity, message string, _ *futago.Fact) { told <- message }
 	})
 	g := files(0, s.script("disk"), s.script("web", "disk"), s.script("log", "web"))
 	g.Monitors = []futago.GroupMonitor{{Name: "look", Target: "web", Restarts: 1}}

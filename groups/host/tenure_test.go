@@ -52,7 +52,9 @@ func (s *site) fenced() string {
 func TestHost_Silence(t *testing.T) {
 	s := newSite(t)
 	s.start(func(o *Options) {
-		o.Report = func(_ context.Context, _ futago.Severity, message string) { note(s.dir, "reports", message) }
+		o.Report = func(_ context.Context, _ futago.Severity, message string, _ *futago.Fact) {
+			note(s.dir, "reports", message)
+		}
 	})
 	g := files(10*time.Second, s.script("disk"), s.service("web", "disk"))
 	s.orders(run(1, g))

@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 )
 
 // The bounds of the time between two checks of a service that is starting.
@@ -33,14 +32,14 @@ type warmup struct {
 
 // rechecker is monitors that can check before their interval ends.
 type rechecker interface {
-	Recheck(_ private.Key, monitor string)
+	Recheck(monitor string)
 }
 
 // recheck runs a monitor's next check now. The caller holds mu.
 func (g *group) recheck(monitor string) {
 	r, ok := g.checks.(rechecker)
 	if ok {
-		r.Recheck(private.Key{}, monitor)
+		r.Recheck(monitor)
 	}
 }
 

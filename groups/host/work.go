@@ -97,11 +97,8 @@ func (g *group) standBy(ctx context.Context) {
 // report tells people of something, and does not wait until they can be told.
 func (g *group) report(ctx context.Context, what *futago.Fact) {
 	message := "group " + g.name + ": " + fact.Text(what) // see [futago.GroupTopic]
-	switch o := &g.h.o; {
-	case o.ReportFact != nil:
-		g.h.workers.Go(func() { o.ReportFact(ctx, futago.SeverityWarning, message, groupfact.Report.New(g.name, what)) })
-	case o.Report != nil:
-		g.h.workers.Go(func() { o.Report(ctx, futago.SeverityWarning, message) })
+	if o := &g.h.o; o.Report != nil {
+		g.h.workers.Go(func() { o.Report(ctx, futago.SeverityWarning, message, groupfact.Report.New(g.name, what)) })
 	}
 }
 

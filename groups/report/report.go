@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 )
 
 // Path is where managers take reports on the member link.
@@ -44,10 +43,10 @@ type Client struct {
 }
 
 // New returns a Client. It connects to nobody yet.
-func New(o Options) *Client { return Over(private.Key{}, newMemberLink(o)) }
+func New(o Options) *Client { return Over(newMemberLink(o)) }
 
 // Over returns a Client that reaches the managers by any route.
-func Over(_ private.Key, route groupdef.Route) *Client {
+func Over(route groupdef.Route) *Client {
 	return &Client{route: route, to: route.Managers()[0]}
 }
 

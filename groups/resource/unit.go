@@ -11,9 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/groups/internal/observe"
-	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/failover/unitgraph"
-	"github.com/futago/futago/internal/private"
 )
 
 // unit is a unit of systemd, with its members and triggers; see [unitgraph.Family].
@@ -84,28 +82,6 @@ func (u *unit) Find(ctx context.Context) bool {
 		u.outlast(ctx, f)
 	}
 	return runs
-}
-
-// Stray says that this host runs a unit by itself, or will from its next start on; "" when it
-// does not, and for other resources. here: the group is on this host. enabled: the group cannot
-// be started here.
-func Stray(ctx context.Context, def *futago.GroupResource, here bool) (problem string, enabled bool) {
-	problem, enabled, _ = FindStray(ctx, private.Key{}, def, here)
-	return problem, enabled
-}
-
-// FindStray is [Stray], and also reports whether the unit runs without the group.
-func FindStray(ctx context.Context, _ private.Key, def *futago.GroupResource, here bool) (problem string, enabled, runs bool) {
-	u, ok := newUnit(Env{}, def).(*unit)
-	if !ok {
-		return "", false, false
-	}
-	setup, answer := u.Inspect(ctx, here), u.Probe(ctx, observe.Context{})
-	runs = !here && answer.Presence == futago.PresenceRunning
-	if runs && setup.SelfStart == nil {
-		return fact.Text(answer.Cause), false, true
-	}
-	return fact.Text(setup.SelfStart), setup.Refused, runs
 }
 
 // Start implements [Resource].

@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/drbd"
-	"github.com/futago/futago/internal/private"
 )
 
 const (
@@ -43,7 +42,7 @@ type mirrorHost struct {
 
 // WriteMirror returns the DRBD configuration that mirrors Device between two hosts, each given as NAME=ADDRESS.
 // Device is one path for both, or two in the hosts' order with a comma between them.
-func WriteMirror(_ private.Key, v Values, hosts []string) ([]byte, error) {
+func WriteMirror(v Values, hosts []string) ([]byte, error) {
 	v = v.Settled()
 	v.Mirror = cmp.Or(v.Mirror, v.Name)
 	disks := strings.Split(v.Device, ",")

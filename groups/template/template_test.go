@@ -9,7 +9,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/template"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/yamljson"
 )
@@ -66,7 +65,7 @@ func TestWrite(t *testing.T) {
 func TestWriteMirror_DiskOfEachHost(t *testing.T) {
 	const first, second = "/dev/disk/by-path/pci-0000:00:10.0-scsi-0:0:1:0", "/dev/disk/by-id/wwn-0x5000"
 	write := func(device string) (string, error) {
-		text, err := template.WriteMirror(private.Key{}, template.Values{Device: device}, []string{"alpha=10.0.0.1", "beta=10.0.0.2"})
+		text, err := template.WriteMirror(template.Values{Device: device}, []string{"alpha=10.0.0.1", "beta=10.0.0.2"})
 		return strings.Join(strings.Fields(string(text)), " "), err
 	}
 	for device, beta := range map[string]string{first: first, first + "," + second: second} {

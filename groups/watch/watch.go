@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/watch/procs"
 	"github.com/futago/futago/health"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/link"
 )
 
@@ -123,7 +122,7 @@ func (m *Monitors) Run(ctx context.Context) {
 func (m *Monitors) Statuses() []futago.CheckStatus { return m.checker.Statuses() }
 
 // Recheck runs a monitor's next check now.
-func (m *Monitors) Recheck(_ private.Key, monitor string) { m.checker.LookNow(monitor) }
+func (m *Monitors) Recheck(monitor string) { m.checker.LookNow(monitor) }
 
 // watchProcess makes the look of a process monitor.
 func (m *Monitors) watchProcess(o *Options, d *futago.GroupMonitor) *process {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/kinds/forms"
@@ -54,7 +53,7 @@ func convertYAML(w http.ResponseWriter, r *http.Request, _ Caller) error {
 
 func (c conversion) convert(t reflect.Type) (conversion, error) {
 	text, list := []byte(cmp.Or(string(c.Value), c.Text)), reflect.New(reflect.SliceOf(t)).Elem()
-	if err := yamljson.ReadList(private.Key{}, text, list); err != nil {
+	if err := yamljson.ReadList(text, list); err != nil {
 		return c, err
 	} else if list.Len() != 1 {
 		return c, errors.New("the text must define exactly one object")

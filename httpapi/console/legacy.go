@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/internal/text/lazy"
 )
@@ -82,6 +81,3 @@ func releasedOf(b Backend) (r released) {
 	r.forecaster, _ = b.(forecaster)
 	return r
 }
-
-// Complete does nothing. Its name is released, and no other module can call it.
-func Complete(private.Key) {}

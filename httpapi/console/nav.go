@@ -6,7 +6,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
-	"github.com/futago/futago/internal/private"
 )
 
 // navItem is a page in the sidebar. One with a Section starts that section.
@@ -64,7 +63,7 @@ func (c *console) opens(who Caller, address string) bool {
 	path, query, _ := strings.Cut(address, "?")
 	if role := c.o.Role; role != nil {
 		kind, named := strings.CutPrefix(query, "kind=")
-		return role.Shows(PermissionOf(private.Key{}, "GET:"+path)) && (!named || role.Reads(kind))
+		return role.Shows(PermissionOf("GET:"+path)) && (!named || role.Reads(kind))
 	}
 	switch path {
 	case "/audit":

@@ -6,7 +6,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/subject"
 )
 
@@ -112,7 +111,7 @@ var permissions struct {
 }
 
 // PermissionOf returns what a custom role needs for METHOD:pattern. An unknown route admits none.
-func PermissionOf(_ private.Key, route string) rest.Permission {
+func PermissionOf(route string) rest.Permission {
 	permissions.once.Do(func() {
 		permissions.byRoute = map[string]rest.Permission{"GET:/sign-in": rest.Anyone.Permission}
 		for _, p := range new(console).pages() {

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/intake/charset"
+	"github.com/futago/futago/internal/text/charset"
 )
 
 // Decoder decodes the records that [Server] makes. The zero Decoder is ready;

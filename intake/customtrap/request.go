@@ -18,8 +18,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/intake/charset"
 	"github.com/futago/futago/intake/internal/arrivals"
+	"github.com/futago/futago/internal/text/charset"
 )
 
 // receipt is the answer to a request that is committed.

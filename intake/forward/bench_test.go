@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/spool"
 	"github.com/futago/futago/intake/syslog"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -39,7 +38,7 @@ func BenchmarkBuild(b *testing.B) {
 		for _, repeats := range []int{0, 95} {
 			b.Run(fmt.Sprintf("workers=%d/repeats=%d%%", workers, repeats), func(b *testing.B) {
 				m := testBuilder(syslogDecoders)
-				m.workers, m.syslog = workers, syslog.Decoder(private.Key{})
+				m.workers, m.syslog = workers, syslog.Decoder()
 				const size = 4096
 				batches := make([]*spool.Batch, 64)
 				n := 0
@@ -60,7 +59,7 @@ func BenchmarkBuild(b *testing.B) {
 				i := 0
 				for b.Loop() {
 					for _, t := range m.build(batches[i%len(batches)]) {
-						command.Recycle(private.Key{}, t)
+						command.Recycle(t)
 					}
 					i++
 				}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/spool"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -57,7 +56,7 @@ func (m *builder) build(b *spool.Batch) []*command.TrapBatch {
 	next := b.First - b.Base
 	start := func() *command.TrapBatch {
 		m.batch++
-		t := command.NewBatch(private.Key{})
+		t := command.NewBatch()
 		t.Member, t.Spool, t.First, t.Watermark = m.member, b.Spool, next, b.Before
 		out = append(out, t)
 		return t

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/intake/spool"
-	"github.com/futago/futago/internal/private"
 )
 
 // Each case appends for 400 ms, and is in the log within 50 ms after that.
@@ -36,7 +35,7 @@ func TestForward_FillBatches(t *testing.T) {
 			l.latency = 9 * time.Millisecond
 			defer l.stop()
 			f := New(options(s, l))
-			f.FillBatches(private.Key{})
+			f.FillBatches()
 			var running sync.WaitGroup
 			defer running.Wait()
 			ctx, stop := context.WithCancel(t.Context())

@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/spool"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -142,11 +141,11 @@ func New(o Options) *Forwarder {
 
 // FillBatches lets a fast stream for which no sender waits gather for up to four linger times.
 // Call it before Run.
-func (f *Forwarder) FillBatches(private.Key) { f.fill = true }
+func (f *Forwarder) FillBatches() { f.fill = true }
 
 // DecodeSyslog replaces the decoder of syslog with one that also returns recipes, which saves a
 // hash of each message. Call it before Run.
-func (f *Forwarder) DecodeSyslog(_ private.Key, d trapblock.Decoder) { f.syslog = d }
+func (f *Forwarder) DecodeSyslog(d trapblock.Decoder) { f.syslog = d }
 
 // Status returns the present state.
 func (f *Forwarder) Status() Status {

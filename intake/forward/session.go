@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -171,7 +170,7 @@ func (s *session) fill(next uint64) {
 	o, had := &s.f.o, next-1
 	for round := 0; round < fillRounds && s.f.fill && s.busy && !stopped(s.ctx); round++ {
 		last := o.Spool.Last()
-		if last < had+gatherFrom || 2*(last+1-next) >= uint64(o.MaxCopies) || o.Spool.Awaited(private.Key{}) {
+		if last < had+gatherFrom || 2*(last+1-next) >= uint64(o.MaxCopies) || o.Spool.Awaited() {
 			return
 		}
 		had = last

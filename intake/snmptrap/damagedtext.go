@@ -5,7 +5,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/futago/futago/intake/charset"
+	"github.com/futago/futago/internal/text/charset"
 )
 
 // likelyText accepts a value that reads as text although it has a few odd bytes or the

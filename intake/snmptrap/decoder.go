@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/intake/charset"
+	"github.com/futago/futago/internal/text/charset"
 )
 
 // maxVarbinds bounds how many variable bindings of one notification are listed.

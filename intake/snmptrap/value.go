@@ -10,7 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/futago/futago/intake/charset"
+	"github.com/futago/futago/internal/text/charset"
 )
 
 // The names of types in [futago.Varbind]: those of RFC 2578, and for what

@@ -5,11 +5,10 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/host/reserve"
-	"github.com/futago/futago/internal/private"
 )
 
 // Guard makes the spool respect the reserve and share its last space between sources.
-func (s *Spool) Guard(_ private.Key, m reserve.MinFree) {
+func (s *Spool) Guard(m reserve.MinFree) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.guard = &guard{minFree: m}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/host/reserve"
-	"github.com/futago/futago/internal/private"
 )
 
 func TestGuard_FloodLeavesSpaceForOthers(t *testing.T) {
@@ -17,7 +16,7 @@ func TestGuard_FloodLeavesSpaceForOthers(t *testing.T) {
 	}{"spool limit": {1 << 20, 0}, "disk reserve": {1 << 30, 1 << 60}} {
 		t.Run(name, func(t *testing.T) {
 			s := open(t, Options{Dir: t.TempDir(), MaxBytes: c.maxBytes, SegmentBytes: 512 << 10})
-			s.Guard(private.Key{}, c.minFree)
+			s.Guard(c.minFree)
 			p := s.Producer("test", false)
 			flood := futago.Received{Transport: futago.TransportUDP, Source: netip.MustParseAddrPort("192.0.2.1:514"), Raw: make([]byte, 8000)}
 			quiet := futago.Received{Transport: futago.TransportUDP, Source: netip.MustParseAddrPort("192.0.2.2:514"), Raw: []byte("link down")}
@@ -50,7 +49,7 @@ func line(transport futago.Transport, host byte, pri int) futago.Received {
 func guarded(t *testing.T) (s *Spool, offer func(futago.Received, int) (stored int)) {
 	t.Helper()
 	s = open(t, Options{Dir: t.TempDir(), MaxBytes: 1 << 20, SegmentBytes: 32 << 10})
-	s.Guard(private.Key{}, 0)
+	s.Guard(0)
 	p := s.Producer("test", false)
 	return s, func(r futago.Received, n int) (stored int) {
 		for ; stored < n; stored++ {

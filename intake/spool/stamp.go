@@ -3,8 +3,6 @@ package spool
 import (
 	"container/list"
 	"time"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // stamps are the arrival times of stream messages that are not appended yet, oldest first.
@@ -12,7 +10,7 @@ type stamps struct{ list.List }
 
 // Stamp returns the arrival time for what a stream receiver has just read. The watermark
 // stays before it until release is called, however long the receiver is delayed.
-func (p *Producer) Stamp(private.Key) (at time.Time, release func()) {
+func (p *Producer) Stamp() (at time.Time, release func()) {
 	s := p.s
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -3,8 +3,6 @@ package spool
 import (
 	"testing"
 	"time"
-
-	"github.com/futago/futago/internal/private"
 )
 
 func TestWatermark_WaitsForStampedMessages(t *testing.T) {
@@ -12,9 +10,9 @@ func TestWatermark_WaitsForStampedMessages(t *testing.T) {
 		now := testBase
 		s := open(t, Options{Dir: memDir(t), Now: func() time.Time { return now }})
 		other, stream := s.Producer("other", datagrams), s.Producer("stream", false)
-		first, releaseFirst := stream.Stamp(private.Key{})
+		first, releaseFirst := stream.Stamp()
 		now = now.Add(time.Minute)
-		second, releaseSecond := stream.Stamp(private.Key{})
+		second, releaseSecond := stream.Stamp()
 		now = now.Add(time.Minute)
 		other.Idle(now)
 		if w := s.Status().Watermark; !w.Before(first) {

@@ -3,8 +3,6 @@ package spool
 import (
 	"container/heap"
 	"context"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // waiter waits for one position.
@@ -60,7 +58,7 @@ func (h *waiterHeap) fail(upTo uint64, err error) {
 }
 
 // Awaited reports whether any goroutine is in [Spool.WaitAcked].
-func (s *Spool) Awaited(private.Key) bool {
+func (s *Spool) Awaited() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.waiters) > 0

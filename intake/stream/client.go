@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -78,7 +77,7 @@ func (t *Client) Submit(ctx context.Context, data []byte) *Future {
 
 // TakesClaims reports whether the leader has said, on the current connection, that it reads
 // batches with claims.
-func (t *Client) TakesClaims(private.Key) bool {
+func (t *Client) TakesClaims() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.conn != nil && t.conn.claims.Load()

@@ -8,24 +8,14 @@ import (
 	"sync"
 
 	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/internal/private"
 )
 
 // maxSpare bounds the memory that a stream keeps between two frames. A full batch fits.
 const maxSpare = 512 << 10
 
-// Serve answers one stream until it ends or ctx does, and closes c. accept takes
-// over a frame; it is called in the order of the frames.
+// Serve answers one stream until it ends or ctx does, and closes c. accept is called in the order
+// of the frames. It must keep no part of a frame, whose memory the next one reuses.
 func Serve(ctx context.Context, c net.Conn, accept func(frame []byte) *Future) {
-	serve(ctx, c, accept, false)
-}
-
-// ServeBorrowed is [Serve] for an accept that keeps no part of a frame, whose memory the next one reuses.
-func ServeBorrowed(ctx context.Context, _ private.Key, c net.Conn, accept func(frame []byte) *Future) {
-	serve(ctx, c, accept, true)
-}
-
-func serve(ctx context.Context, c net.Conn, accept func(frame []byte) *Future, reuse bool) {
 	stop := context.AfterFunc(ctx, func() { _ = c.Close() })
 	defer stop()
 	defer c.Close()
@@ -57,7 +47,7 @@ func serve(ctx context.Context, c net.Conn, accept func(frame []byte) *Future, r
 		if err != nil {
 			break
 		}
-		if reuse && cap(b) <= maxSpare {
+		if cap(b) <= maxSpare {
 			spare = b
 		}
 		select {

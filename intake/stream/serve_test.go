@@ -9,17 +9,16 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
 
 // Frames that share memory arrive whole, whether they are shorter or longer than the one before.
-func TestServeBorrowed_AnswersEachFrame(t *testing.T) {
+func TestServe_AnswersEachFrame(t *testing.T) {
 	near, far := net.Pipe()
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	wg.Go(func() {
-		ServeBorrowed(t.Context(), private.Key{}, far, func(frame []byte) *Future {
+		Serve(t.Context(), far, func(frame []byte) *Future {
 			f := NewFuture()
 			f.Complete(command.BatchResult{Applied: uint64(crc32.ChecksumIEEE(frame))}, nil)
 			return f

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/intake/charset"
+	"github.com/futago/futago/internal/text/charset"
 )
 
 const utf8BOM = "\xef\xbb\xbf"

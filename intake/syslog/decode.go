@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/charset"
 	"github.com/futago/futago/internal/trap/trapblock"
 )
@@ -75,7 +74,7 @@ func Decode(r *futago.Received, s *futago.IntakeSettings) (futago.Trap, futago.K
 }
 
 // Decoder returns [Decode] in a form that also finds the key's recipe, without hashing the message again.
-func Decoder(private.Key) trapblock.Decoder {
+func Decoder() trapblock.Decoder {
 	return func(r *futago.Received, s *futago.IntakeSettings) (futago.Trap, futago.Key, trapblock.Recipe) {
 		var t futago.Trap
 		parts, n := decode(&t, r, s)

@@ -16,7 +16,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/trapblock"
 )
 
@@ -289,7 +288,7 @@ func FuzzDecode(f *testing.F) {
 		if _, again := Decode(r, nil); again != key {
 			t.Error("key depends on settings")
 		}
-		same, sameKey, recipe := Decoder(private.Key{})(r, s)
+		same, sameKey, recipe := Decoder()(r, s)
 		want := trapblock.RecipeOf(&trap, futago.KindSyslog, r.Source.Addr(), key)
 		if !reflect.DeepEqual(same, trap) || sameKey != key || recipe != want {
 			t.Errorf("the decoder with recipes returns %+v, key %x and recipe %d, want %+v, %x and %d", same, sameKey, recipe, trap, key, want)

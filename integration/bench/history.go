@@ -19,7 +19,6 @@ import (
 	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/integration/report"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/store/search"
@@ -174,7 +173,7 @@ func (r *historyResult) fill(ctx context.Context, dir string, events int) error 
 			return err
 		}
 		for more := true; more; {
-			if more, err = st.History(private.Key{}).Pack(ctx, applied.Horizon, math.MaxInt64); err != nil {
+			if more, err = st.History().Pack(ctx, applied.Horizon, math.MaxInt64); err != nil {
 				return err
 			}
 		}

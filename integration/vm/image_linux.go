@@ -6,11 +6,10 @@ import (
 	"path/filepath"
 
 	"github.com/futago/futago/integration/internal/vmimage"
-	"github.com/futago/futago/internal/private"
 )
 
 // Image writes a bootable image with Files and Modules into dir.
-func (o Options) Image(ctx context.Context, _ private.Key, dir string) (vmimage.Image, error) {
+func (o Options) Image(ctx context.Context, dir string) (vmimage.Image, error) {
 	k, err := findKernel()
 	if err != nil {
 		return vmimage.Image{}, errors.Join(err, errors.New("integration/deps.sh unpacks it"))

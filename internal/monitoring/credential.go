@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
@@ -97,7 +96,7 @@ func (c *Credential) validate() error {
 	}
 	if s := c.SNMP; s != nil {
 		if err := cmp.Or(require((s.Community == "") != (s.User == nil), "snmp: needs either community or user"),
-			require(len(s.Community) <= maxBytes, "snmp.community: is longer than 255 bytes"), repository.CheckSNMP(private.Key{}, s.Access())); err != nil {
+			require(len(s.Community) <= maxBytes, "snmp.community: is longer than 255 bytes"), repository.CheckSNMP(s.Access())); err != nil {
 			return err
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
@@ -43,7 +42,7 @@ func (c *Credential) validateRemote() error {
 	c.fillSSH(&n)
 	return cmp.Or(require(c.WinRM == nil || c.WinRM.User != "" && c.WinRM.Password != "", "winrm: needs user and password"),
 		require(c.SSH == nil || c.SSH.User != "" && c.SSH.Password+c.SSH.PrivateKey != "", "ssh: needs user, and password or private_key"),
-		repository.CheckRemote(private.Key{}, &n))
+		repository.CheckRemote(&n))
 }
 
 // suitsWinRM keeps the credential of a mixed scope from its Linux hosts and network devices.

@@ -2,8 +2,6 @@ package agents
 
 import (
 	"time"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // now is the time that agents' clocks are compared with.
@@ -23,7 +21,7 @@ func (s *session) skew() time.Duration {
 }
 
 // Skew returns how far an agent's clock was ahead at its last poll, or zero if it was about right.
-func (l *List) Skew(_ private.Key, id string) time.Duration {
+func (l *List) Skew(id string) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if s := l.all[id]; s != nil {
@@ -33,7 +31,7 @@ func (l *List) Skew(_ private.Key, id string) time.Duration {
 }
 
 // Skews returns [List.Skew] by name, for the connected agents whose clocks were measured.
-func (l *List) Skews(private.Key) map[string]time.Duration {
+func (l *List) Skews() map[string]time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	all := make(map[string]time.Duration, len(l.all))

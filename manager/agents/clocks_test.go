@@ -4,8 +4,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/futago/futago/internal/private"
 )
 
 func TestSkewIsMeasuredAgainstTheManagersTime(t *testing.T) {
@@ -19,7 +17,7 @@ func TestSkewIsMeasuredAgainstTheManagersTime(t *testing.T) {
 		for _, c := range [][2]time.Duration{{time.Hour, time.Hour}, {-time.Hour, -time.Hour}, {5 * time.Second, 0}} {
 			behind, h.poll.Now = c[0], time.Now()
 			h.must()
-			if got, found := l.Skews(private.Key{})["hosta"]; !found || got != c[1] {
+			if got, found := l.Skews()["hosta"]; !found || got != c[1] {
 				t.Errorf("an agent that is %s ahead has the skew %s", c[0], got)
 			}
 		}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // separateHosts is the advice for two hosts that match one node.
@@ -45,7 +44,7 @@ func (l *List) recheckConflicts() {
 
 // Conflicts describes each node that several agents serve. The result is complete once
 // all agents have had time to reach this leader.
-func (l *List) Conflicts(private.Key) (nodes map[futago.FacilityID]string, complete bool) {
+func (l *List) Conflicts() (nodes map[futago.FacilityID]string, complete bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	nodes = map[futago.FacilityID]string{}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 func TestConflictDoesNotWaitForALongPoll(t *testing.T) {
@@ -25,11 +24,11 @@ func TestConflictDoesNotWaitForALongPoll(t *testing.T) {
 		}
 		a.poll.Hold = 0
 		a.must()
-		nodes, _ := l.Conflicts(private.Key{})
+		nodes, _ := l.Conflicts()
 		want(t, nodes["X"], "hostb")
 		a.move("192.0.2.1")
 		a.must()
-		if nodes, _ := l.Conflicts(private.Key{}); len(nodes) > 0 {
+		if nodes, _ := l.Conflicts(); len(nodes) > 0 {
 			t.Errorf("conflicts are left: %v", nodes)
 		}
 	})
@@ -49,13 +48,13 @@ func TestConflictEndsWhenACloneIsEnrolled(t *testing.T) {
 			_, _ = first.ask() // refused
 			time.Sleep(time.Second)
 			newHost(t, w, l, "unrelated", "192.0.2.77").must()
-			nodes, _ := l.Conflicts(private.Key{})
+			nodes, _ := l.Conflicts()
 			want(t, nodes["A"], "enrol --force")
 			hosts, renewed := []*host{first, &second}, newHost(t, w, l, "hostb", "192.0.2.2")
 			renewed.from = hosts[enrolled].from
 			renewed.must()
 			hosts[1-enrolled].must()
-			if nodes, _ := l.Conflicts(private.Key{}); len(nodes) > 0 || l.Status(w.enrolled)[0].Problem != "" {
+			if nodes, _ := l.Conflicts(); len(nodes) > 0 || l.Status(w.enrolled)[0].Problem != "" {
 				t.Errorf("host %d: conflicts %v, status %+v", enrolled, nodes, l.Status(w.enrolled))
 			}
 		})
@@ -75,7 +74,7 @@ func TestTrialNamesRivalsUntilTheyLeave(t *testing.T) {
 		want(t, o.Problem, "agent hosta serves X, too")
 		a.leave(false)
 		want(t, l.Status(w.enrolled)[0].Problem, "it has not reconnected yet: its connection was closed")
-		want(t, l.Monitored(private.Key{}).Presence("A").Doubt, "its connection was closed")
+		want(t, l.Monitored().Presence("A").Doubt, "its connection was closed")
 		o, _ = b.must()
 		if o.Problem != "" {
 			t.Error(o.Problem)
@@ -115,10 +114,10 @@ func TestParkedPollIsNoSignOfLife(t *testing.T) {
 		l.Begin()
 		time.Sleep(time.Millisecond)
 		want(t, l.Status(w.enrolled)[0].Problem, "it has not responded to the leader yet")
-		before := l.Monitored(private.Key{}).Presence("A")
+		before := l.Monitored().Presence("A")
 		h.poll.Hold = 0
 		h.must()
-		if after := l.Monitored(private.Key{}).Presence("A"); before.Doubt == "" || after.Doubt != "" || l.Status(w.enrolled)[0].Problem != "" {
+		if after := l.Monitored().Presence("A"); before.Doubt == "" || after.Doubt != "" || l.Status(w.enrolled)[0].Problem != "" {
 			t.Errorf("%+v, then %+v", before, after)
 		}
 	})

@@ -8,12 +8,11 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/capability"
 )
 
 // Monitored returns the agents as monitors see them.
-func (l *List) Monitored(private.Key) monitoring.Agents { return monitored{l} }
+func (l *List) Monitored() monitoring.Agents { return monitored{l} }
 
 // planner is implemented by a [Runs] that has monitors. It answers from memory.
 type planner interface {

@@ -7,14 +7,13 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 )
 
 func TestProd_FindsAHungAgent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld()
 		l := w.list()
-		h, agents := newHost(t, w, l, "hosta", "192.0.2.1"), l.Monitored(private.Key{})
+		h, agents := newHost(t, w, l, "hosta", "192.0.2.1"), l.Monitored()
 		l.Begin()
 		o, _ := h.must()
 		answer, node := h.later(), o.Facilities[0]
@@ -61,7 +60,7 @@ func TestPresence_AgentLeftBeforeFailover(t *testing.T) {
 			l.Begin()
 			start := time.Now()
 			awaited := func(node futago.FacilityID) time.Duration {
-				for l.Monitored(private.Key{}).Presence(node).Expected {
+				for l.Monitored().Presence(node).Expected {
 					time.Sleep(time.Second)
 					l.look(t.Context())
 				}
@@ -88,7 +87,7 @@ func TestPresence_Mismatch(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld()
 			l := w.list()
-			h, agents := newHost(t, w, l, c.name, c.address), l.Monitored(private.Key{})
+			h, agents := newHost(t, w, l, c.name, c.address), l.Monitored()
 			h.Facilities = c.token
 			l.Begin()
 			expect := func(mismatch, unmatched string) {

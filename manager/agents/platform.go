@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 func specific(p futago.Platform) bool {
@@ -12,7 +11,7 @@ func specific(p futago.Platform) bool {
 }
 
 // Unclassified returns the nodes of a polling agent that should take its platform.
-func (l *List) Unclassified(_ private.Key, a futago.Agent, p futago.AgentPoll) (nodes []futago.FacilityID) {
+func (l *List) Unclassified(a futago.Agent, p futago.AgentPoll) (nodes []futago.FacilityID) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !l.leads || p.Trial || !specific(p.Platform) {

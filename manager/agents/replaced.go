@@ -3,12 +3,10 @@ package agents
 import (
 	"maps"
 	"slices"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // Prune ends the polls of the agents that are no longer enrolled, as after a removal at the other manager.
-func (l *List) Prune(_ private.Key, enrolled func(id string) bool) {
+func (l *List) Prune(enrolled func(id string) bool) {
 	l.mu.Lock()
 	ids := slices.Collect(maps.Keys(l.all))
 	l.mu.Unlock()

@@ -19,7 +19,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/host/dial"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/manager"
@@ -164,7 +163,7 @@ func (h *host) dialer() *link.Dialer {
 		addrs[m] = peer
 	}
 	d := link.NewDialer(h.node.ClusterID, h.keys, addrs)
-	d.UseBook(private.Key{}, dial.Open(filepath.Join(h.o.Config.DataDir, dial.File)))
+	d.UseBook(dial.Open(filepath.Join(h.o.Config.DataDir, dial.File)))
 	return d
 }
 

@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/host/dial"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/takeover"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/thirdvote"
@@ -21,15 +20,6 @@ import (
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
 
-// Seize makes the stopped manager of d the only holder of the third vote's record, by
-// an operator's word; see [raftfsm.Seize]. Another register, as registers.Decode reads
-// it, takes the place of the present one unless it is "".
-// The next leader then treats a part of the history as lost, and failover groups wait until the
-// other host reports or is confirmed off.
-func Seize(ctx context.Context, d *cluster.Dir, another string) (rec register.Record, err error) {
-	return SeizeFrom(ctx, private.Key{}, d, another, "", false)
-}
-
 // checkOff refuses the confirmation that a host is off, unless that is the other manager's.
 func checkOff(own, off futago.MemberID) error {
 	if off != "" && off != own.Peer() {
@@ -38,9 +28,14 @@ func checkOff(own, off futago.MemberID) error {
 	return nil
 }
 
-// SeizeFrom is [Seize]. off is the host that the operator confirms to be powered off, or "".
+// Seize makes the stopped manager of d the only holder of the third vote's record, by
+// an operator's word; see [raftfsm.Seize]. Another register, as registers.Decode reads
+// it, takes the place of the present one unless it is "".
+// The next leader then treats a part of the history as lost, and failover groups wait until the
+// other host reports or is confirmed off.
+// off is the host that the operator confirms to be powered off, or "".
 // complete says that this manager lacks no acknowledged entry.
-func SeizeFrom(ctx context.Context, _ private.Key, d *cluster.Dir, another string, off futago.MemberID, complete bool) (rec register.Record, err error) {
+func Seize(ctx context.Context, d *cluster.Dir, another string, off futago.MemberID, complete bool) (rec register.Record, err error) {
 	n := d.Node()
 	if err := checkOff(n.Member, off); err != nil {
 		return rec, err

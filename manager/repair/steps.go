@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/internal/alerting"
@@ -52,7 +51,7 @@ func (h *host) do(ctx context.Context, a recovery.Action) error {
 		return h.onDirectory(func(d *cluster.Dir) error {
 			another, err := h.register()
 			if err == nil {
-				_, err = SeizeFrom(ctx, private.Key{}, d, another, h.o.ConfirmOff, h.led)
+				_, err = Seize(ctx, d, another, h.o.ConfirmOff, h.led)
 			}
 			return err
 		})

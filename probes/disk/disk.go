@@ -17,7 +17,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/network"
 )
 
@@ -100,7 +99,7 @@ func (a *access) over() bool {
 
 func (a *access) hangs(dir string) error {
 	step, _ := a.step.Load().(string)
-	return futago.Errorf(futago.CodeUnavailable, "the disk of %s has not answered for %s (%s)", dir, network.Waited(private.Key{}, time.Since(a.began)), step).
+	return futago.Errorf(futago.CodeUnavailable, "the disk of %s has not answered for %s (%s)", dir, network.Waited(time.Since(a.began)), step).
 		WithAction("check the disk, its cable and its controller: dmesg; processes that wait for it cannot be killed")
 }
 

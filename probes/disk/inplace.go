@@ -5,8 +5,6 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/futago/futago/internal/private"
 )
 
 const (
@@ -18,7 +16,7 @@ const (
 
 // InPlace returns a probe that keeps one block in its file, and overwrites it. Allocating
 // and freeing a block commits the file system's journal, which writes ten times as much.
-func InPlace(_ private.Key, dir string) *Probe { return &Probe{Dir: dir, keepsBlock: true} }
+func InPlace(dir string) *Probe { return &Probe{Dir: dir, keepsBlock: true} }
 
 // plan says where an access writes, and how large it leaves the file.
 type plan struct {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/disk"
 	"github.com/futago/futago/probes/probetest"
 )
@@ -19,7 +18,7 @@ import (
 // settled returns a probe that has its block, and overwrites it next.
 func settled(t *testing.T, dir string) *disk.Probe {
 	t.Helper()
-	p := disk.InPlace(private.Key{}, dir)
+	p := disk.InPlace(dir)
 	for range 3 {
 		if err := p.Look(t.Context()); err != nil {
 			t.Fatal(err)

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/host/legacytls"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/webpage"
 )
 
@@ -53,7 +52,7 @@ func (p Probe) Exchange(ctx context.Context, r Request) (Response, error) {
 }
 
 // Fetch is Exchange for this module's monitors.
-func (p Probe) Fetch(ctx context.Context, _ private.Key, r Request, o webpage.Options) (Response, webpage.Page, error) {
+func (p Probe) Fetch(ctx context.Context, r Request, o webpage.Options) (Response, webpage.Page, error) {
 	c := call{Request: r, Options: o}
 	err := p.exchange(ctx, &c)
 	return c.Response, c.page, err

@@ -21,7 +21,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/webpage"
 	"github.com/futago/futago/probes/network"
 )
@@ -162,7 +161,7 @@ func (p Probe) explain(at string, f *Failure, partial bool, took time.Duration) 
 	}
 	timeout, ok := errors.AsType[net.Error](f.Err)
 	silent := ok && timeout.Timeout()
-	took = network.Waited(private.Key{}, took)
+	took = network.Waited(took)
 	_, redirected := errors.AsType[redirectError](f.Err)
 	switch {
 	case redirected:
@@ -180,7 +179,7 @@ func (p Probe) explain(at string, f *Failure, partial bool, took time.Duration) 
 	case StageConnect:
 		switch {
 		case errors.Is(f.Err, unix.ECONNREFUSED):
-			return network.Refusedf(private.Key{}, f, "start the web server, or check its address and port", "%s refuses connections", at)
+			return network.Refusedf(f, "start the web server, or check its address and port", "%s refuses connections", at)
 		case silent:
 			return wrap(futago.CodeUnavailable, "check that the host is up, and check the network and firewalls", "%s did not answer within %s", at, took)
 		}

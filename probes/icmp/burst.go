@@ -9,13 +9,11 @@ import (
 	"time"
 
 	"golang.org/x/net/icmp"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // Burst sends n echo requests in order and without a pause. It reports which of them were answered
 // before ctx ended. A request that cannot be sent is unanswered.
-func Burst(ctx context.Context, _ private.Key, a netip.Addr, n int) (answered []bool) {
+func Burst(ctx context.Context, a netip.Addr, n int) (answered []bool) {
 	answered = make([]bool, n)
 	a = a.Unmap()
 	f := v6

@@ -15,7 +15,6 @@ import (
 	"golang.org/x/net/icmp"
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/network"
 )
 
@@ -51,7 +50,7 @@ var sharedV4, sharedV6 = &sharedSocket{family: v4}, &sharedSocket{family: v6}
 
 // Echo is [Probe.Look] for a process that checks many hosts, and returns the round-trip time.
 // Requests share one socket while that has room, and otherwise get their own.
-func Echo(ctx context.Context, _ private.Key, to netip.Addr) (time.Duration, error) {
+func Echo(ctx context.Context, to netip.Addr) (time.Duration, error) {
 	to = to.Unmap()
 	if to.Is4() {
 		return sharedV4.echo(ctx, to)

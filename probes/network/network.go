@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // Cause is an error without the address, which the message around it names already.
@@ -20,7 +19,7 @@ func Cause(err error) error {
 
 // Silent is for what did not answer in time.
 func Silent(what any, took time.Duration) error {
-	return futago.Errorf(futago.CodeUnavailable, "%v did not answer within %s", what, Waited(private.Key{}, took)).
+	return futago.Errorf(futago.CodeUnavailable, "%v did not answer within %s", what, Waited(took)).
 		WithAction("check whether the host is up, and the network and firewalls on the way")
 }
 
@@ -37,7 +36,7 @@ func Refused(what any) error {
 }
 
 // Waited rounds how long something was waited for: to tenths from a second, and otherwise to milliseconds.
-func Waited(_ private.Key, d time.Duration) time.Duration {
+func Waited(d time.Duration) time.Duration {
 	if d < time.Second {
 		return d.Round(time.Millisecond)
 	}

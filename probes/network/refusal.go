@@ -2,11 +2,10 @@ package network
 
 import (
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // Refusedf wraps a cause without printing it, because "connection refused" would only repeat the message.
-func Refusedf(_ private.Key, cause error, action, format string, args ...any) error {
+func Refusedf(cause error, action, format string, args ...any) error {
 	return futago.Errorf(futago.CodeUnavailable, format, args...).Wrap(unprintedError{cause}).WithAction("%s", action)
 }
 

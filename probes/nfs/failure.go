@@ -10,7 +10,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/network"
 )
 
@@ -102,9 +101,9 @@ func (p Probe) explain(f *Failure, took time.Duration) error {
 	switch {
 	case errors.Is(f.Err, unix.ECONNREFUSED):
 		if p.Port == 0 && f.Stage != StagePortMapper {
-			return network.Refusedf(private.Key{}, f, restart, "%s does not listen at %s, where the port mapper has it", what, at)
+			return network.Refusedf(f, restart, "%s does not listen at %s, where the port mapper has it", what, at)
 		}
-		return network.Refusedf(private.Key{}, f, restart, "%s does not listen at %s", what, at)
+		return network.Refusedf(f, restart, "%s does not listen at %s", what, at)
 	case ok && op.Timeout():
 		return wrap(futago.CodeUnavailable, "look whether the host is up and its processes and disks hang, and at firewalls on the way", "%s at %s did not answer within %s", what, at, took)
 	case ok && op.Op == "dial":

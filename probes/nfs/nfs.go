@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/network"
 )
 
@@ -74,7 +73,7 @@ func (p Probe) Look(ctx context.Context) error {
 	if f == nil {
 		return nil
 	}
-	return p.explain(f, network.Waited(private.Key{}, time.Since(start)))
+	return p.explain(f, network.Waited(time.Since(start)))
 }
 
 func (p Probe) look(ctx context.Context) *Failure {

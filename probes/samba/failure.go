@@ -9,7 +9,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/network"
 )
 
@@ -112,7 +111,7 @@ func (p Probe) explain(f *Failure, took time.Duration) error {
 	op, ok := errors.AsType[*net.OpError](f.Err)
 	switch {
 	case errors.Is(f.Err, unix.ECONNREFUSED):
-		return network.Refusedf(private.Key{}, f, "start the file server, or see where it listens", "%s takes no connections", p.Server)
+		return network.Refusedf(f, "start the file server, or see where it listens", "%s takes no connections", p.Server)
 	case ok && op.Timeout():
 		if f.Stage == StageConnect {
 			return wrap(futago.CodeUnavailable, "look whether the host is up, and at the network and firewalls on the way", "%s did not answer within %s", p.Server, took)

@@ -14,7 +14,6 @@ import (
 	smb2 "github.com/cloudsoda/go-smb2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/network"
 )
 
@@ -85,7 +84,7 @@ func (p Probe) Connect(ctx context.Context) (Type, error) {
 	if f == nil {
 		return t, nil
 	}
-	return t, p.explain(f, network.Waited(private.Key{}, time.Since(start)))
+	return t, p.explain(f, network.Waited(time.Since(start)))
 }
 
 func (p Probe) connect(ctx context.Context) (Type, *Failure) {

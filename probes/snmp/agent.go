@@ -7,11 +7,10 @@ import (
 	"github.com/gosnmp/gosnmp"
 
 	"github.com/futago/futago/internal/monitoring/device/snmpagent"
-	"github.com/futago/futago/internal/private"
 )
 
 // Visit lets ask decide each request by the previous replies. It ignores Get and Walk.
-func (p Probe) Visit(ctx context.Context, _ private.Key, decode func(oid string, b []byte) (string, bool), ask func(snmpagent.Agent) error) error {
+func (p Probe) Visit(ctx context.Context, decode func(oid string, b []byte) (string, bool), ask func(snmpagent.Agent) error) error {
 	return p.run(ctx, decode, func(c *session) error { return ask(agent{c}) })
 }
 

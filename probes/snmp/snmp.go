@@ -9,12 +9,10 @@ import (
 	"net/netip"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/gosnmp/gosnmp"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/network"
 )
 
@@ -47,18 +45,13 @@ type Reading map[string]map[string]Variable
 
 // Look fails unless the agent responds to every request.
 func (p Probe) Look(ctx context.Context) error {
-	_, err := p.Read(ctx)
+	_, err := p.Read(ctx, func(string, []byte) (string, bool) { return "", false })
 	return err
 }
 
-// Read is Look, and returns the variables.
-func (p Probe) Read(ctx context.Context) (Reading, error) {
-	return p.ReadText(ctx, private.Key{}, func(_ string, b []byte) (string, bool) { return string(b), utf8.Valid(b) })
-}
-
-// ReadText is Read for this module's monitors. Decode returns the text of an octet string,
+// Read is Look, and returns the variables. decode returns the text of an octet string,
 // or false if it is binary.
-func (p Probe) ReadText(ctx context.Context, _ private.Key, decode func(oid string, b []byte) (string, bool)) (Reading, error) {
+func (p Probe) Read(ctx context.Context, decode func(oid string, b []byte) (string, bool)) (Reading, error) {
 	r := Reading{}
 	err := p.run(ctx, decode, func(c *session) (err error) {
 		for i := 0; err == nil && i < len(p.Get); i++ {
@@ -92,7 +85,7 @@ func (p Probe) run(ctx context.Context, decode func(oid string, b []byte) (strin
 	const action = "check the agent and the node's SNMP settings"
 	to, cause := netip.AddrPortFrom(p.Address, c.Port), cmp.Or(ctx.Err(), network.Cause(err))
 	if errors.Is(cause, context.DeadlineExceeded) || strings.HasPrefix(cause.Error(), "request timeout") { // gosnmp's has no type
-		return network.Refusedf(private.Key{}, cause, action, "SNMP request to %s failed: no answer within the timeout", to)
+		return network.Refusedf(cause, action, "SNMP request to %s failed: no answer within the timeout", to)
 	}
 	return futago.Errorf(futago.CodeUnavailable, "SNMP request to %s failed", to).Wrap(cause).WithAction(action)
 }

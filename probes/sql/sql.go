@@ -6,7 +6,6 @@ import (
 	"crypto/tls"
 
 	"github.com/futago/futago/internal/monitoring/checks/sqlquery"
-	"github.com/futago/futago/internal/private"
 )
 
 // Probe opens a connection and runs one query in a transaction that it rolls back. Except
@@ -27,19 +26,9 @@ type Probe struct {
 
 // Look fails unless the query succeeds.
 func (p Probe) Look(ctx context.Context) error {
-	_, _, err := p.Rows(ctx)
-	return err
-}
-
-// Rows is Look, and returns the result. NULL is an empty string.
-func (p Probe) Rows(ctx context.Context) (columns []string, rows [][]string, _ error) {
-	return p.RowsNoting(ctx, private.Key{}, func(err error, _ bool) error { return err })
-}
-
-// RowsNoting is Rows that gives the outcome of the sign-in to note, which may replace its error.
-func (p Probe) RowsNoting(ctx context.Context, _ private.Key, note func(err error, rejected bool) error) (columns []string, rows [][]string, _ error) {
 	q := sqlquery.Query{
 		Driver: p.Driver, Host: p.Host, Port: p.Port, Database: p.Database, User: p.User, Password: p.Password, TLS: p.TLS, SQL: p.Query, Args: p.Args,
 	}
-	return q.Rows(ctx, note)
+	_, _, err := q.Rows(ctx, func(err error, _ bool) error { return err })
+	return err
 }

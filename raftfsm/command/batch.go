@@ -5,7 +5,6 @@ import (
 	"net/netip"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/discard"
 )
 
@@ -100,7 +99,7 @@ func (t *TrapBatch) check() error {
 
 func decodeBatch(payload []byte, version uint8) (*TrapBatch, error) {
 	r := &reader{b: payload}
-	t := NewBatch(private.Key{})
+	t := NewBatch()
 	t.Member = futago.MemberID(r.bytes(r.uvarint()))
 	copy(t.Spool[:], r.bytes(16))
 	t.First = r.uvarint()

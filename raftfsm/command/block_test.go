@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/trapblock"
 )
 
@@ -76,7 +75,7 @@ func TestRecycle_DecodesAsIntoNewMemory(t *testing.T) {
 			if claims && bodies > 2 {
 				b.Block.Frame = []byte("frame")
 			}
-			data, err := EncodeBatch(private.Key{}, []byte("an earlier batch"), b)
+			data, err := EncodeBatch([]byte("an earlier batch"), b)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -94,7 +93,7 @@ func TestRecycle_DecodesAsIntoNewMemory(t *testing.T) {
 				if err != nil || !reflect.DeepEqual(got, batches[i]) {
 					t.Fatalf("got %+v, %v; want %+v", got, err, batches[i])
 				}
-				Recycle(private.Key{}, got.(*TrapBatch))
+				Recycle(got.(*TrapBatch))
 			}
 		}
 	}

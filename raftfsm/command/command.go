@@ -193,7 +193,7 @@ type TrapBatch struct {
 	Bodies []Body
 	Copies []Copy
 
-	// With claims in Block, it is a payload of version 2. Only this module can set it.
+	// With claims in Block, it is a payload of version 2.
 	Block trapblock.Batch `json:"-"`
 }
 

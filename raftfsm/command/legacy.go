@@ -5,12 +5,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/private"
 )
 
 // DropFacts removes from a proposal what a cluster below version 4 cannot store: its facts, and the
 // fields that take the place of a phrase. The sentences remain, and their readers convert them.
-func DropFacts(_ private.Key, p Proposal) {
+func DropFacts(p Proposal) {
 	switch p := p.(type) {
 	case *StepGroup:
 		p.Reports = asReleased(p.Reports, p.Facts)

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
@@ -21,7 +20,7 @@ func TestDroppedFactsNeedNoNewVersion(t *testing.T) {
 		&EndRun{Result: futago.RunResult{OutputIncomplete: true, Forbidden: true}},
 	} {
 		before := clusterversion.Needed(p)
-		DropFacts(private.Key{}, p)
+		DropFacts(p)
 		if after := clusterversion.Needed(p); before != clusterversion.V4 || after != clusterversion.V1 {
 			t.Errorf("%T needs version %d, and %d without facts; want 4 and 1", p, before, after)
 		}

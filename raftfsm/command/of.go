@@ -19,7 +19,7 @@ func (e *of[P]) EntryType() Type { return Type(e.Payload.Type()) }
 // Content implements [entry.Of].
 func (e *of[P]) Content() P { return e.Payload }
 
-// Of returns the entry for a payload. Only this module can implement [entry.Payload].
+// Of returns the entry for a payload.
 func Of[P entry.Payload](p P) Proposal { return &of[P]{Payload: p} }
 
 // internalForm is formOf for the payloads of package entry.

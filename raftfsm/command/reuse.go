@@ -3,22 +3,20 @@ package command
 import (
 	"slices"
 	"sync"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // spareBatches has empty batches whose slices have capacity.
 var spareBatches = sync.Pool{New: func() any { return new(TrapBatch) }}
 
 // NewBatch returns an empty batch, with the memory of a recycled one if there is any.
-func NewBatch(private.Key) *TrapBatch {
+func NewBatch() *TrapBatch {
 	t, _ := spareBatches.Get().(*TrapBatch)
 	return t
 }
 
 // Recycle lets NewBatch and Decode reuse a batch. The caller must not use it or its bodies,
 // copies and claims again. Its traps and its frame stay valid.
-func Recycle(_ private.Key, t *TrapBatch) {
+func Recycle(t *TrapBatch) {
 	clear(t.Bodies) // they would keep their traps in memory
 	empty := TrapBatch{Bodies: t.Bodies[:0], Copies: t.Copies[:0]}
 	empty.Block.Claims = t.Block.Claims[:0]
@@ -27,7 +25,7 @@ func Recycle(_ private.Key, t *TrapBatch) {
 }
 
 // EncodeBatch is [Encode] into the memory of buffer.
-func EncodeBatch(_ private.Key, buffer []byte, t *TrapBatch) ([]byte, error) {
+func EncodeBatch(buffer []byte, t *TrapBatch) ([]byte, error) {
 	f, _ := formOf(t.EntryType()) // a batch has one
 	return encodeInto(buffer, f, t)
 }

@@ -8,7 +8,6 @@ import (
 	"unsafe"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // trapVersion is the first byte of an encoded trap. A change of the form takes
@@ -57,7 +56,7 @@ var words = [...]string{
 }
 
 // Dictionary returns the texts that an encoded trap may have as a number. It has the bytes of all others.
-func Dictionary(private.Key) []string { return words[:] }
+func Dictionary() []string { return words[:] }
 
 type trapWriter struct {
 	b   []byte

@@ -7,7 +7,6 @@ import (
 	"unsafe"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/trapview"
 )
 
@@ -24,7 +23,7 @@ func DecodeTrap(b []byte) (futago.Trap, error) { return decodeTrap(b, string(b),
 
 // BorrowTrap is [DecodeTrap] without its copies. The trap's strings refer to b too, and its
 // syslog fields overwrite spare. So it is valid only while both stay unchanged.
-func BorrowTrap(_ private.Key, b []byte, spare *futago.SyslogFields) (futago.Trap, error) {
+func BorrowTrap(b []byte, spare *futago.SyslogFields) (futago.Trap, error) {
 	return decodeTrap(b, unsafe.String(unsafe.SliceData(b), len(b)), spare)
 }
 

@@ -2,14 +2,12 @@ package command
 
 import (
 	"unsafe"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // AppendTrapTexts appends an encoded trap without its sender's address and timestamp, whose bytes
 // often look like characters. What remains has the bytes of every text that is not a word of the
 // [Dictionary]. A trap that cannot be read is appended whole.
-func AppendTrapTexts(_ private.Key, dst, b []byte) []byte {
+func AppendTrapTexts(dst, b []byte) []byte {
 	const kindTransportSeverity, port = 3, 2
 	if len(b) == 0 || b[0] != trapVersion {
 		return append(dst, b...)

@@ -5,8 +5,6 @@ import (
 	"net/netip"
 	"testing"
 	"time"
-
-	"github.com/futago/futago/internal/private"
 )
 
 func TestTrapTexts_DoNotDependOnAddressAndTimestamp(t *testing.T) {
@@ -15,8 +13,8 @@ func TestTrapTexts_DoNotDependOnAddressAndTimestamp(t *testing.T) {
 		first.Source = netip.AddrPortFrom(netip.MustParseAddr("fe80::1").WithZone(zone), 514)
 		second.Source = netip.AddrPortFrom(netip.MustParseAddr("fe80::c3a9").WithZone(zone), 50089)
 		second.Syslog.Timestamp = time.Unix(1_800_000_000, 123_456_789)
-		a := AppendTrapTexts(private.Key{}, nil, AppendTrap(nil, &first))
-		b := AppendTrapTexts(private.Key{}, nil, AppendTrap(nil, &second))
+		a := AppendTrapTexts(nil, AppendTrap(nil, &first))
+		b := AppendTrapTexts(nil, AppendTrap(nil, &second))
 		if !bytes.Equal(a, b) {
 			t.Errorf("with zone %q:\n%q\n%q", zone, a, b)
 		}
@@ -30,7 +28,7 @@ func TestTrapTexts_KeepEveryText(t *testing.T) {
 	examples["decoded"] = decoded
 	for name, trap := range examples {
 		encoded := AppendTrap(nil, &trap)
-		texts := AppendTrapTexts(private.Key{}, nil, encoded)
+		texts := AppendTrapTexts(nil, encoded)
 		wanted := []string{string(trap.Raw), trap.Source.Addr().Zone(), trap.Problem, trap.Host, trap.Message}
 		if trap.Syslog != nil {
 			wanted = append(wanted, trap.Syslog.Sequence, trap.Syslog.Time, trap.Syslog.App, trap.Syslog.MsgID)
@@ -41,7 +39,7 @@ func TestTrapTexts_KeepEveryText(t *testing.T) {
 			}
 		}
 		for length := range encoded {
-			cut := AppendTrapTexts(private.Key{}, nil, encoded[:length])
+			cut := AppendTrapTexts(nil, encoded[:length])
 			if len(cut) > length {
 				t.Errorf("%s: %d bytes became %d", name, length, len(cut))
 			}

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )
@@ -78,7 +77,7 @@ func (t *transaction) deleteAgent(p *command.DeleteAgent) (refused *futago.Error
 func (m *Machine) Agent(id string) (a futago.Agent, enrolled bool) { return m.agents.get(id) }
 
 // FindAgent returns one of the enrolled agents that match, which must not change it. It answers from memory.
-func (m *Machine) FindAgent(_ private.Key, matches func(*futago.Agent) bool) (a futago.Agent, found bool) {
+func (m *Machine) FindAgent(matches func(*futago.Agent) bool) (a futago.Agent, found bool) {
 	list := m.agents.find(1, matches)
 	if len(list) == 0 {
 		return a, false

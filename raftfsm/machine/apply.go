@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/resource/tzdata"
@@ -85,7 +84,7 @@ func (m *Machine) applyTransaction(ctx context.Context, entries []Entry) ([]Resu
 	}
 	for _, e := range decoded {
 		if b, ok := e.(*command.TrapBatch); ok {
-			command.Recycle(private.Key{}, b)
+			command.Recycle(b)
 		}
 	}
 	return results, bad
@@ -120,7 +119,7 @@ func (m *Machine) commit(tx *store.Tx, entries []Entry, decoded []command.Entry)
 	if len(t.now) == 0 {
 		return results, nil
 	}
-	tx.DeferCheckpoint(private.Key{}, deferrableBytes(decoded))
+	tx.DeferCheckpoint(deferrableBytes(decoded))
 	if err := t.finish(); err != nil {
 		return nil, err
 	}

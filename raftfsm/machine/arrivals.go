@@ -5,7 +5,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -18,7 +17,7 @@ func (t *transaction) putArrival(r *work.Record) error {
 	if err := work.Waiting.Put(&b, r.ID, *r); err != nil {
 		return err
 	}
-	return t.tx.Records(private.Key{}).Write(b.Writes[0])
+	return t.tx.Records().Write(b.Writes[0])
 }
 
 // takeArrival ends the wait of an arrival, unless an operator has started or waived it. id may be empty.
@@ -26,7 +25,7 @@ func (t *transaction) takeArrival(id string) (refused *futago.Error, _ error) {
 	if id == "" {
 		return nil, nil
 	}
-	docs := t.tx.Records(private.Key{})
+	docs := t.tx.Records()
 	waiting, errWaiting := docs.Get(string(work.Waiting), id)
 	waiver, errWaiver := docs.Get(string(work.Waivers), id)
 	if err := errors.Join(errWaiting, errWaiver); err != nil {
@@ -39,5 +38,5 @@ func (t *transaction) takeArrival(id string) (refused *futago.Error, _ error) {
 }
 
 func (t *transaction) endWait(id string) error {
-	return t.tx.Records(private.Key{}).Write(record.Doc{Class: string(work.Waiting), Name: id})
+	return t.tx.Records().Write(record.Doc{Class: string(work.Waiting), Name: id})
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/forward"
 	"github.com/futago/futago/intake/syslog"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/test/tier"
@@ -137,7 +136,7 @@ func (x *bothPaths) step() {
 	case choice == 17:
 		for more := true; more && x.random.IntN(4) > 0; {
 			var err error
-			if more, err = x.busy.s.History(private.Key{}).Pack(x.Context(), math.MaxInt64, math.MaxInt64); err != nil {
+			if more, err = x.busy.s.History().Pack(x.Context(), math.MaxInt64, math.MaxInt64); err != nil {
 				x.Fatal(err)
 			}
 		}
@@ -170,7 +169,7 @@ func (x *bothPaths) compare() {
 	want := stored(x.old)
 	skimmed := func() []store.EventRow {
 		rows := rowsOf(x.T, x.busy, func(from uint64, visit func(*store.EventRow, *futago.Trap) error) error {
-			return x.busy.s.Skim(ctx, private.Key{}, from, 777, func(e *store.EventRow, t *futago.Trap) error {
+			return x.busy.s.Skim(ctx, from, 777, func(e *store.EventRow, t *futago.Trap) error {
 				row := *e
 				row.Trap = command.AppendTrap(nil, t)
 				return visit(&row, t)
@@ -183,13 +182,13 @@ func (x *bothPaths) compare() {
 	}
 	skimmedFirst := skimmed()
 	followed := rowsOf(x.T, x.busy, func(from uint64, visit func(*store.EventRow, *futago.Trap) error) error {
-		return x.busy.s.Follow(ctx, private.Key{}, from, 777, visit)
+		return x.busy.s.Follow(ctx, from, 777, visit)
 	})
 	for i := range min(len(followed), len(want)) {
 		followed[i].Key = want[i].Key
 	}
 	page, err1 := x.old.s.Events(ctx, futago.EventQuery{Ascending: true, Limit: futago.MaxPage})
-	if got, err2 := x.busy.s.FollowPage(ctx, private.Key{}, 0); err1 != nil || err2 != nil || !reflect.DeepEqual(got, page) {
+	if got, err2 := x.busy.s.FollowPage(ctx, 0); err1 != nil || err2 != nil || !reflect.DeepEqual(got, page) {
 		x.Fatalf("a destination gets other events (%v, %v)", err1, err2)
 	}
 	for name, got := range map[string][]store.EventRow{

@@ -2,7 +2,6 @@ package machine
 
 import (
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
@@ -13,7 +12,7 @@ import (
 // The exception is the removal of tokens, from cluster version 6.
 func (t *transaction) define(e *Entry, meta *command.Meta, d entry.Define, res *Result) (refused *futago.Error, err error) {
 	tokensBefore := len(t.tokens)
-	err = t.tx.Savepoint(private.Key{}, func() (keep bool, err error) {
+	err = t.tx.Savepoint(func() (keep bool, err error) {
 		refused, err = t.defineParts(e, meta, d, res)
 		return refused == nil && !d.DryRun, err
 	})

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/trap/discard"
 )
@@ -31,7 +30,7 @@ func (d discardedCopies) add(rule futago.Key) discardedCopies {
 // countDiscarded adds a manager's copies to the stored counts. No view watches those.
 func (t *transaction) countDiscarded(slot int, d discardedCopies) error {
 	for _, r := range d {
-		records := t.tx.Records(private.Key{})
+		records := t.tx.Records()
 		doc := record.Doc{Class: string(discard.Counts), Name: r.rule.String()}
 		var count discard.Count
 		stored, err := records.Get(doc.Class, doc.Name)

@@ -2,7 +2,6 @@ package machine
 
 import (
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
 )
 
@@ -16,7 +15,7 @@ func (t *transaction) expire(p entry.Expire) (refused *futago.Error, err error) 
 		}
 		last = r[1]
 	}
-	tx := t.tx.Expiry(private.Key{})
+	tx := t.tx.Expiry()
 	if err := tx.DeleteEvents(p.Events, t.m.closeEvent); err != nil {
 		return nil, err
 	}

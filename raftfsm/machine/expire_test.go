@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
@@ -46,7 +45,7 @@ func TestExpire_OpenEvents(t *testing.T) {
 	for _, e := range log {
 		spilled.apply(e)
 		restarted.apply(e)
-		if _, err := restarted.store.History(private.Key{}).Pack(t.Context(), math.MaxInt64, math.MaxInt64); err != nil {
+		if _, err := restarted.store.History().Pack(t.Context(), math.MaxInt64, math.MaxInt64); err != nil {
 			t.Fatal(err)
 		}
 		restarted.restart()

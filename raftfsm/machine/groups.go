@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -49,7 +48,7 @@ func (m *Machine) GroupsChanged() <-chan struct{} {
 // putGroup checks what others may have changed meanwhile, as with calendars.
 func (t *transaction) putGroup(p *command.PutGroup, entry uint64) (refused *futago.Error, err error) {
 	x := p.Group
-	old, _, err := t.tx.Group(private.Key{}, x.Name)
+	old, _, err := t.tx.Group(x.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +56,7 @@ func (t *transaction) putGroup(p *command.PutGroup, entry uint64) (refused *futa
 		return refused, nil
 	}
 	for _, other := range x.Apart {
-		if _, found, err := t.tx.Group(private.Key{}, other); err != nil || !found {
+		if _, found, err := t.tx.Group(other); err != nil || !found {
 			return futago.Errorf(futago.CodeConflict, "group %q is to be apart from %q, which does not exist", x.Name, other).WithAction("make that first, or take it out of apart"), err
 		}
 	}
@@ -76,7 +75,7 @@ func (t *transaction) putGroup(p *command.PutGroup, entry uint64) (refused *futa
 		}
 		s.Adopts, s.Awaits = true, true
 	}
-	pair, err := t.tx.Pair(private.Key{}, x.Pair)
+	pair, err := t.tx.Pair(x.Pair)
 	if err != nil {
 		return nil, err
 	}

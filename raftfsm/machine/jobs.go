@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/outage"
 	"github.com/futago/futago/jobs"
@@ -75,14 +74,14 @@ func (w *world) Session(id string) (batch.Session, bool) {
 
 // Owes implements [batch.Debts].
 func (w *world) Owes(unit futago.JobID, day string) bool {
-	doc, err := w.tx.Records(private.Key{}).Get(string(work.OwedDays), work.DayName(day, unit))
+	doc, err := w.tx.Records().Get(string(work.OwedDays), work.DayName(day, unit))
 	w.keep(err)
 	return doc != nil
 }
 
 // Lacks implements [batch.Debts].
 func (w *world) Lacks(unit futago.JobID, day string) bool {
-	has, err := w.tx.HasJobDay(private.Key{}, unit, day, w.version >= clusterversion.V6)
+	has, err := w.tx.HasJobDay(unit, day, w.version >= clusterversion.V6)
 	w.keep(err)
 	return !has
 }
@@ -161,9 +160,9 @@ func (t *transaction) sessions(p command.Proposal, entry uint64) (refused *futag
 	case *command.TidySessions:
 		switch {
 		case t.m.version >= clusterversion.V5:
-			err = t.tx.FoldSessions(private.Key{}, p.Before, p.Limit)
+			err = t.tx.FoldSessions(p.Before, p.Limit)
 		case t.m.version >= clusterversion.V2:
-			err = t.tx.Expiry(private.Key{}).DeleteSessions(p.Before, p.Limit)
+			err = t.tx.Expiry().DeleteSessions(p.Before, p.Limit)
 		default:
 			err = t.tx.DeleteSessions(p.Before, p.Limit)
 		}
@@ -223,7 +222,7 @@ func (d *director) noteStart(s *futago.JobSession) error {
 	if d.t.m.version < clusterversion.V6 {
 		return nil
 	}
-	err := d.t.tx.MarkJobDay(private.Key{}, s.Unit.ID, s.Day)
+	err := d.t.tx.MarkJobDay(s.Unit.ID, s.Day)
 	if err != nil || s.Work == nil || s.Work.ID == s.ID {
 		return err
 	}

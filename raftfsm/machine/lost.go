@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/lost"
@@ -31,7 +30,7 @@ func (t *transaction) loseHistory(index uint64, p entry.LoseHistory, at time.Tim
 			return err
 		}
 	}
-	err = t.tx.LoseHistory(private.Key{}, store.Loss{Gap: gap, Version: t.m.version, PutRun: runTable{t.tx, t}.PutRun})
+	err = t.tx.LoseHistory(store.Loss{Gap: gap, Version: t.m.version, PutRun: runTable{t.tx, t}.PutRun})
 	if err != nil {
 		return err
 	}
@@ -44,7 +43,7 @@ func (t *transaction) loseHistory(index uint64, p entry.LoseHistory, at time.Tim
 func (t *transaction) noteRevert(p entry.LoseHistory, at time.Time) error {
 	gap := lost.Gap{From: p.Parted, Until: p.At}
 	loss := store.Loss{Gap: gap, Version: t.m.version, PutRun: runTable{t.tx, t}.PutRun}
-	if err := t.tx.LoseUnits(private.Key{}, loss, p.Units, at.UTC()); err != nil {
+	if err := t.tx.LoseUnits(loss, p.Units, at.UTC()); err != nil {
 		return err
 	}
 	t.touch(string(work.Reverts))
@@ -58,7 +57,7 @@ func (t *transaction) markHeldSessions() error {
 	if err != nil || gap.From.IsZero() || gap.Decided {
 		return err
 	}
-	if err := t.tx.MarkHeldSessions(private.Key{}, gap); err != nil {
+	if err := t.tx.MarkHeldSessions(gap); err != nil {
 		return err
 	}
 	return t.reloadSessions()
@@ -69,7 +68,7 @@ func (t *transaction) reloadSessions() error {
 	t.starts = true
 	t.m.world.tx = t.tx
 	t.m.jobs = jobs.New(t.m.world)
-	return t.tx.EachOpenSession(private.Key{}, func(s store.Session) error {
+	return t.tx.EachOpenSession(func(s store.Session) error {
 		t.m.progress.Add(1)
 		t.m.jobs.Load(s.Start, s.Jobs, s.Runs)
 		return nil
@@ -89,7 +88,7 @@ func (t *transaction) lastEntryBefore(takeover time.Time) (time.Time, error) {
 }
 
 func (t *transaction) latestGap() (gap lost.Gap, _ error) {
-	stored, err := t.tx.Records(private.Key{}).Get(string(lost.Gaps), lost.Latest)
+	stored, err := t.tx.Records().Get(string(lost.Gaps), lost.Latest)
 	if err == nil && stored != nil {
 		err = json.Unmarshal(stored, &gap)
 	}
@@ -122,14 +121,14 @@ func (t *transaction) mayRepeat(s *futago.JobSession) (bool, error) {
 	if t.m.version < clusterversion.V7 {
 		return false, nil
 	}
-	reverts, err := t.tx.Reverts(private.Key{})
+	reverts, err := t.tx.Reverts()
 	concerns := func(r work.Revert) bool { return !r.Units[s.Unit.ID].IsZero() && r.MayHaveRun(s.Work, s.Trigger) }
 	return slices.ContainsFunc(reverts, concerns), err
 }
 
 // stopHeldAttempt ends the session that a lost history has held, because a new one takes its work over.
 func (d *director) stopHeldAttempt(s *futago.JobSession) error {
-	held := d.t.m.jobs.HeldAttempt(private.Key{}, s)
+	held := d.t.m.jobs.HeldAttempt(s)
 	if held == "" {
 		return nil
 	}

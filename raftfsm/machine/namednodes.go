@@ -6,7 +6,6 @@ import (
 	"sync"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 // namedNodes indexes the enrolled agents by the nodes that their tokens have named.
@@ -33,7 +32,7 @@ func (n *namedNodes) change(changes []mirrored[futago.Agent]) {
 func namesNodes(a *futago.Agent) bool { return len(a.Facilities) > 0 }
 
 // AgentsFor returns the enrolled agents whose tokens have named a node. The caller must not change them.
-func (m *Machine) AgentsFor(_ private.Key, node futago.FacilityID) []futago.Agent {
+func (m *Machine) AgentsFor(node futago.FacilityID) []futago.Agent {
 	m.named.mu.Lock()
 	defer m.named.mu.Unlock()
 	if m.named.agents == nil {
@@ -48,7 +47,7 @@ func (m *Machine) AgentsFor(_ private.Key, node futago.FacilityID) []futago.Agen
 }
 
 // AgentsForRevision changes whenever a result of [Machine.AgentsFor] may have.
-func (m *Machine) AgentsForRevision(private.Key) uint64 {
+func (m *Machine) AgentsForRevision() uint64 {
 	m.named.mu.Lock()
 	defer m.named.mu.Unlock()
 	return m.named.revision

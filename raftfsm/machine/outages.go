@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/outage"
 	"github.com/futago/futago/internal/replica/record"
@@ -20,7 +19,7 @@ type termGap struct {
 
 // GapBefore returns the time without entries before a term. It is known only for the latest term,
 // from cluster version 5, and if this process has applied the term's first entry, as its leader has.
-func (m *Machine) GapBefore(_ private.Key, term uint64) (_ futago.Period, known bool) {
+func (m *Machine) GapBefore(term uint64) (_ futago.Period, known bool) {
 	g := m.termGap.Load()
 	if g == nil || g.term != term {
 		return futago.Period{}, false
@@ -47,11 +46,11 @@ func (t *transaction) noteOutage(term uint64, at int64) error {
 	if err != nil {
 		return err
 	}
-	return t.tx.Records(private.Key{}).Write(record.Doc{Class: string(outage.Stored), Name: outage.Name, Value: value})
+	return t.tx.Records().Write(record.Doc{Class: string(outage.Stored), Name: outage.Name, Value: value})
 }
 
 func readOutages(tx *store.Tx) (list outage.List, _ error) {
-	stored, err := tx.Records(private.Key{}).Get(string(outage.Stored), outage.Name)
+	stored, err := tx.Records().Get(string(outage.Stored), outage.Name)
 	if err == nil && stored != nil {
 		err = json.Unmarshal(stored, &list)
 	}

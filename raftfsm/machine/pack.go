@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -15,7 +14,7 @@ var packable = []command.Type{
 }
 
 // Packable reports whether proposals of a type may share an entry.
-func Packable(_ private.Key, t command.Type) bool { return slices.Contains(packable, t) }
+func Packable(t command.Type) bool { return slices.Contains(packable, t) }
 
 // packedEntry is an [entry.Pack] with its parts decoded.
 type packedEntry struct {
@@ -61,7 +60,7 @@ func (t *transaction) pack(e *Entry, c packedEntry) (Result, error) {
 }
 
 // Part returns the result of one proposal of a pack.
-func (r Result) Part(_ private.Key, i int) Result {
+func (r Result) Part(i int) Result {
 	switch {
 	case r.parts != nil:
 		return (*r.parts)[i]

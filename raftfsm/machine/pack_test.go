@@ -9,7 +9,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/test/tier"
@@ -38,7 +37,7 @@ func TestPack_PartsAreIndependent(t *testing.T) {
 	packed := l.pack(first, l.order("a"), l.order("b"), first)
 	res := m.apply(packed)[0]
 	for i, want := range []futago.Code{"", futago.CodeConflict, "", ""} {
-		if part := res.Part(private.Key{}, i); part.Code != want || part.Index != packed.Index {
+		if part := res.Part(i); part.Code != want || part.Index != packed.Index {
 			t.Errorf("part %d: %+v", i, part)
 		}
 	}
@@ -59,9 +58,9 @@ func TestPack_SkippingRefusesEveryPart(t *testing.T) {
 	m, l := newMember(t, 0), &testLog{t: t}
 	last := l.order("b")
 	packed := l.pack(l.order("a"), last)
-	m.Skip(private.Key{}, []applyfault.Entry{applyfault.Identify(packed.Index, packed.Data)})
+	m.Skip([]applyfault.Entry{applyfault.Identify(packed.Index, packed.Data)})
 	results := m.apply(packed, l.add(last))
-	if results[0].Part(private.Key{}, 0).Code != futago.CodeInternal || results[1].Code != futago.CodeInternal || len(allTopics(t, m)) > 0 {
+	if results[0].Part(0).Code != futago.CodeInternal || results[1].Code != futago.CodeInternal || len(allTopics(t, m)) > 0 {
 		t.Errorf("got %+v", results)
 	}
 }
@@ -111,7 +110,7 @@ func TestPack_Random(t *testing.T) {
 			for i := range max(1, len(pack.Parts)) {
 				got := res
 				if len(pack.Parts) > 0 {
-					got = res.Part(private.Key{}, i)
+					got = res.Part(i)
 				}
 				if got.Code != want[at].Code || got.EventID != want[at].EventID {
 					rt.Fatalf("entry %d: got %+v, want %+v", at, got, want[at])

@@ -5,7 +5,6 @@ import (
 	"net/netip"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/trap/pairing"
 	"github.com/futago/futago/internal/trap/trapblock"
@@ -42,7 +41,7 @@ func (t *transaction) beginPairing(b *command.TrapBatch) {
 	if p.receipts == nil && len(b.Bodies) > 0 {
 		p.receipts = make([]dedup.Group, cachedReceipts)
 	}
-	p.bodies, p.backlog = p.bodies[:0], t.tx.Backlog(private.Key{})
+	p.bodies, p.backlog = p.bodies[:0], t.tx.Backlog()
 	block, framed := &b.Block, 0
 	var source netip.Addr
 	var node futago.FacilityID
@@ -65,7 +64,7 @@ func (t *transaction) beginPairing(b *command.TrapBatch) {
 	}
 	p.chunk = nil
 	if framed > 0 {
-		p.chunk = t.tx.Chunk(private.Key{}, block.Frame, framed)
+		p.chunk = t.tx.Chunk(block.Frame, framed)
 		t.m.buf = appendBytes(append(t.m.buf, decidedFrame), block.Frame)
 	}
 }
@@ -106,7 +105,7 @@ func (t *transaction) receiptsOf(id uint64) (*dedup.Group, error) {
 	}
 	g := &t.m.pairer.receipts[id%cachedReceipts]
 	if g.ID != id {
-		if r, err := t.tx.ChunkReceipts(private.Key{}, id); err != nil || r != nil && r.Replayed != 0 {
+		if r, err := t.tx.ChunkReceipts(id); err != nil || r != nil && r.Replayed != 0 {
 			return nil, err
 		} else if r != nil { // pairing needs no more of it
 			*g = dedup.Group{ID: id, Count: r.Count, First: r.First, Last: r.Last}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/syslog"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/trap/pairing"
@@ -190,7 +189,7 @@ func TestPairing_Backlog(t *testing.T) {
 		}
 		m.apply(l.deliver(filler...)...)
 	}
-	if _, err := m.store.History(private.Key{}).Pack(t.Context(), math.MaxInt64, math.MaxInt64); err != nil {
+	if _, err := m.store.History().Pack(t.Context(), math.MaxInt64, math.MaxInt64); err != nil {
 		t.Fatal(err)
 	}
 	m.restart()

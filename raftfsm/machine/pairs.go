@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -21,7 +20,7 @@ func (t *transaction) pairChanges(b record.Batch) (changes []pairChange, groups 
 			continue
 		}
 		c := pairChange{next: groupdef.Pair{Name: w.Name}}
-		if c.old, err = t.tx.Pair(private.Key{}, w.Name); err != nil {
+		if c.old, err = t.tx.Pair(w.Name); err != nil {
 			return nil, nil, err
 		}
 		_ = json.Unmarshal(w.Value, &c.next) // a removal has no value
@@ -74,7 +73,7 @@ func (t *transaction) followPairs(b record.Batch) error {
 		t.groups = true
 		t.touch("group host")
 		for _, h := range c.old.Without(c.next) {
-			err = errors.Join(err, t.tx.DeleteGroupHost(private.Key{}, h))
+			err = errors.Join(err, t.tx.DeleteGroupHost(h))
 		}
 	}
 	for _, c := range changes {
@@ -110,7 +109,7 @@ func (t *transaction) followIdentity(old, next futago.GroupHostState) error {
 	if old.Agent == "" || old.Agent == next.Agent {
 		return nil
 	}
-	pair, err := t.tx.Pair(private.Key{}, next.Pair)
+	pair, err := t.tx.Pair(next.Pair)
 	if err != nil {
 		return err
 	}

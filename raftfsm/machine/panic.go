@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -19,7 +18,7 @@ import (
 const decidedSkip = 0xff
 
 // Skip sets the entries to skip. Call it before the first Apply.
-func (m *Machine) Skip(_ private.Key, entries []applyfault.Entry) { m.skipped = entries }
+func (m *Machine) Skip(entries []applyfault.Entry) { m.skipped = entries }
 
 // applyIsolating applies entries. After a panic it repeats them one by one, so that all
 // members stop at the same entry however they grouped their transactions.

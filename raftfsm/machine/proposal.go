@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/raftfsm/command"
@@ -264,6 +263,6 @@ func (t *transaction) internal(when time.Time, own futago.InternalField, severit
 }
 
 // FindTokens returns up to limit API tokens that match, which must not change them. It answers from memory.
-func (m *Machine) FindTokens(_ private.Key, limit int, matches func(*futago.Token) bool) []futago.Token {
+func (m *Machine) FindTokens(limit int, matches func(*futago.Token) bool) []futago.Token {
 	return m.tokens.find(limit, matches)
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/tzdata"
@@ -12,7 +11,7 @@ import (
 )
 
 func (t *transaction) position(sequence string) (at record.Position, err error) {
-	stored, err := t.tx.Records(private.Key{}).Get(string(record.Positions), sequence)
+	stored, err := t.tx.Records().Get(string(record.Positions), sequence)
 	if err == nil && stored != nil {
 		err = json.Unmarshal(stored, &at)
 	}
@@ -76,7 +75,7 @@ func (t *transaction) putRecords(meta *command.Meta, b record.Batch) error {
 			t.zones = &w.Value
 		}
 		t.touch(w.Class)
-		if err := t.tx.Records(private.Key{}).Write(w); err != nil {
+		if err := t.tx.Records().Write(w); err != nil {
 			return err
 		}
 	}

@@ -2,7 +2,6 @@ package machine
 
 import (
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	payload "github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
@@ -10,7 +9,7 @@ import (
 )
 
 // Index returns the committed nodes and scopes.
-func (m *Machine) Index(private.Key) *repository.Index { return m.index.Load() }
+func (m *Machine) Index() *repository.Index { return m.index.Load() }
 
 // Repository returns the revision of the nodes and scopes. It is another pointer after
 // each change and each restore: whoever keeps something made of them compares it.
@@ -55,7 +54,7 @@ func (t *transaction) changeRepository(p *command.ChangeRepository, entry uint64
 	}
 	t.touch(payload.Nodes)
 	w := t.m.world
-	w.index, w.scope, w.members = w.index.Updated(private.Key{}, p.Change, have+1, p.At), "", nil
+	w.index, w.scope, w.members = w.index.Updated(p.Change, have+1, p.At), "", nil
 	d := t.director(p, entry)
 	return nil, d.follow(t.m.jobs.Advance(d.now))
 }

@@ -1,7 +1,6 @@
 package machine
 
 import (
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/tzdata"
@@ -16,7 +15,7 @@ type revisions struct {
 }
 
 // Revised returns a channel that is closed when the revision of any class next grows.
-func (m *Machine) Revised(private.Key) <-chan struct{} {
+func (m *Machine) Revised() <-chan struct{} {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.revisions.next == nil {
@@ -27,7 +26,7 @@ func (m *Machine) Revised(private.Key) <-chan struct{} {
 
 // Revision grows with each committed change to one of the classes, and with each restore.
 // A class is that of documents written in batches, [entry.Triggers] or [entry.Nodes].
-func (m *Machine) Revision(_ private.Key, classes ...string) uint64 {
+func (m *Machine) Revision(classes ...string) uint64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	sum := m.revisions.loads
@@ -40,7 +39,7 @@ func (m *Machine) Revision(_ private.Key, classes ...string) uint64 {
 // Triggers is another number after each change of triggers or calendars, and each restore.
 // Steps do not count.
 func (m *Machine) Triggers() uint64 {
-	return m.Revision(private.Key{}, entry.Triggers, resource.ClassCalendar, tzdata.Releases.Class)
+	return m.Revision(entry.Triggers, resource.ClassCalendar, tzdata.Releases.Class)
 }
 
 // touch raises the revision of a class when the transaction commits.

@@ -10,7 +10,6 @@ import (
 	"sync"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
@@ -19,7 +18,7 @@ import (
 )
 
 // Progress counts the steps of apply, so that a long entry is not mistaken for a hang.
-func (m *Machine) Progress(private.Key) uint64 { return m.progress.Load() }
+func (m *Machine) Progress() uint64 { return m.progress.Load() }
 
 // runs applies the entries that are about runs.
 func (t *transaction) runs(p command.Proposal, entry uint64) (refused *futago.Error, err error) {
@@ -33,7 +32,7 @@ func (t *transaction) runs(p command.Proposal, entry uint64) (refused *futago.Er
 	}
 	var out jobs.Effects
 	if start, ok := p.(*command.StartRun); ok && refused == nil && t.m.version >= clusterversion.V8 {
-		out = t.m.jobs.Began(private.Key{}, d.now, start.Start.Run)
+		out = t.m.jobs.Began(d.now, start.Start.Run)
 	}
 	return refused, d.follow(out)
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -20,7 +19,7 @@ func (t *transaction) writeSamples(meta *command.Meta, p entry.WriteSamples) (re
 	if refused, err := t.writeRecords(meta, p.Records); refused != nil || err != nil {
 		return refused, err
 	}
-	return nil, t.tx.WriteSamples(private.Key{}, &p.Change)
+	return nil, t.tx.WriteSamples(&p.Change)
 }
 
 // watermarkBytes stands for the size of an entry that only advances a manager's watermark.

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	payload "github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
@@ -103,7 +102,7 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 			if doc == nil {
 				continue
 			}
-			if err := t.tx.Records(private.Key{}).Write(*doc); err != nil {
+			if err := t.tx.Records().Write(*doc); err != nil {
 				return nil, err
 			}
 		}
@@ -160,7 +159,7 @@ func (t *transaction) noteMissed(trigger string, missed []work.Record) (err erro
 		t.touch(string(work.Missed))
 	}
 	for _, doc := range b.Writes {
-		err = errors.Join(err, t.tx.Records(private.Key{}).Write(doc))
+		err = errors.Join(err, t.tx.Records().Write(doc))
 	}
 	return err
 }

@@ -5,12 +5,11 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // Version returns the committed cluster version.
-func (m *Machine) Version(private.Key) clusterversion.Version { return m.committedVersion.Load() }
+func (m *Machine) Version() clusterversion.Version { return m.committedVersion.Load() }
 
 func (m *Machine) loadVersion(ctx context.Context) error {
 	b, err := m.store.State(ctx, clusterversion.StateName)
@@ -30,12 +29,12 @@ func (t *transaction) raiseVersion(to clusterversion.Version, now time.Time) err
 		return nil
 	}
 	if t.m.version < clusterversion.V5 && to >= clusterversion.V5 {
-		if err := t.tx.BeginJobDays(private.Key{}, now); err != nil {
+		if err := t.tx.BeginJobDays(now); err != nil {
 			return err
 		}
 	}
 	if t.m.version < clusterversion.V6 && to >= clusterversion.V6 {
-		if err := t.tx.BeginBegunDays(private.Key{}, now); err != nil {
+		if err := t.tx.BeginBegunDays(now); err != nil {
 			return err
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/thirdvote/internal/sole"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 )
@@ -14,12 +13,12 @@ import (
 // paired is a register with a copy on each manager.
 type paired interface {
 	// OwnCopy returns this manager's copy as a register of its own.
-	OwnCopy(private.Key) register.Register
+	OwnCopy() register.Register
 }
 
 // MoveAlone replaces the register of a manager that has never had a peer (R14). The caller admits
 // none until it returns. After an error or a crash, one of the two registers is in use.
-func (v *Voter) MoveAlone(ctx context.Context, _ private.Key, address string) error {
+func (v *Voter) MoveAlone(ctx context.Context, address string) error {
 	v.taking.Lock()
 	defer v.taking.Unlock()
 	current, err := v.reads.do(ctx)
@@ -50,7 +49,7 @@ func (v *Voter) MoveAlone(ctx context.Context, _ private.Key, address string) er
 func (v *Voter) continueIn(ctx context.Context, reg register.Register, current register.Record) (uint64, error) {
 	copies, hasCopies := reg.(paired)
 	if hasCopies {
-		reg = copies.OwnCopy(private.Key{})
+		reg = copies.OwnCopy()
 	}
 	unusable := futago.Errorf(futago.CodeUnavailable, "the new register cannot be used")
 	found, err := reg.Read(ctx)

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/store/internal/litedb"
 	"github.com/futago/futago/store/text"
@@ -17,7 +16,7 @@ const maxNamedTraps = 16
 
 // UseNames has searches see the names of uploaded MIBs. Call it before the first search.
 // The index has none of them, because it depends only on the events.
-func (x *Index) UseNames(_ private.Key, names func(context.Context) (*mib.Table, error)) {
+func (x *Index) UseNames(names func(context.Context) (*mib.Table, error)) {
 	x.names = names
 }
 
@@ -42,7 +41,7 @@ type choice struct {
 
 // choicesOf leaves out the terms that any event may match. names may be nil.
 func choicesOf(q text.Query, names *mib.Table) (list []choice) {
-	for _, term := range q.Terms(private.Key{}) {
+	for _, term := range q.Terms() {
 		if slices.ContainsFunc(term, func(c text.Clause) bool { return c.Not || len(wordsOf(c)) == 0 }) {
 			continue
 		}

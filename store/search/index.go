@@ -24,7 +24,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/store"
 )
@@ -287,7 +286,7 @@ func (x *Index) step(ctx context.Context) (n int, err error) {
 	if err := x.prune(ctx); err != nil {
 		return 0, err
 	}
-	err = x.o.Store.Skim(ctx, private.Key{}, x.indexed.Load()+1, batch, func(e *store.EventRow, t *futago.Trap) error {
+	err = x.o.Store.Skim(ctx, x.indexed.Load()+1, batch, func(e *store.EventRow, t *futago.Trap) error {
 		if seg := e.ID >> segShift; seg != x.tail.seg || len(x.tail.lists) >= x.maxTerms && x.tail.part < maxParts-1 {
 			if err := x.seal(ctx, seg); err != nil {
 				return err

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
@@ -49,7 +48,7 @@ func TestIndex_OperatorsNamesAndLateEvents(t *testing.T) {
 	names := mib.NewTable([]mib.Module{{Objects: []mib.Object{
 		{Name: "upsOnBattery", OID: "1.3.6.1.4.1.318.0.5", Trap: true}, {Name: "upsState", OID: "1.3.6.1.4.1.318.2", Labels: mib.Labels{"1": "bypassed"}},
 	}}})
-	x.UseNames(private.Key{}, func(context.Context) (*mib.Table, error) { return names, nil })
+	x.UseNames(func(context.Context) (*mib.Table, error) { return names, nil })
 	index(t, x, uint64(len(traps)-1)<<segShift+1)
 	want := func(q futago.EventQuery, events ...uint64) {
 		t.Helper()
@@ -74,7 +73,7 @@ func TestIndex_OperatorsNamesAndLateEvents(t *testing.T) {
 	want(futago.EventQuery{From: start, To: start.Add(time.Minute), Late: true}, 2)
 	want(futago.EventQuery{From: start.Add(time.Second), To: start.Add(time.Minute), Late: true})
 
-	counts, complete, err := x.CountOrigins(t.Context(), private.Key{}, start.Add(time.Minute))
+	counts, complete, err := x.CountOrigins(t.Context(), start.Add(time.Minute))
 	if err != nil || !complete || !maps.Equal(counts, map[futago.Origin]uint64{{Address: traps[0].Source.Addr()}: 5}) {
 		t.Errorf("got %v, %t, %v", counts, complete, err)
 	}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/store/internal/litedb"
 )
@@ -32,7 +31,7 @@ func (c *originCounts) add(term []byte, n int) {
 
 // CountOrigins returns how many events each origin has among those from the first that arrived at
 // or after a time. complete is false if the time budget or the limit of origins has left some out.
-func (x *Index) CountOrigins(ctx context.Context, _ private.Key, from time.Time) (_ map[futago.Origin]uint64, complete bool, _ error) {
+func (x *Index) CountOrigins(ctx context.Context, from time.Time) (_ map[futago.Origin]uint64, complete bool, _ error) {
 	oldest, err := x.o.Store.Events(ctx, futago.EventQuery{From: from, Ascending: true, Limit: 1})
 	if err != nil || len(oldest.Events) == 0 {
 		return nil, oldest.Complete, err
@@ -116,7 +115,7 @@ func (x *Index) countUnindexed(ctx, budget context.Context, counts *originCounts
 	for err == nil && next <= newest && budget.Err() == nil {
 		from := next
 		next = newest + 1 // unless an event follows
-		err = x.o.Store.Skim(ctx, private.Key{}, from, lookupBatch, func(e *store.EventRow, t *futago.Trap) error {
+		err = x.o.Store.Skim(ctx, from, lookupBatch, func(e *store.EventRow, t *futago.Trap) error {
 			next = e.ID + 1
 			if o := t.Origin(); o != (futago.Origin{}) {
 				term = originTerm(term[:0], o)

@@ -13,7 +13,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/internal/trap/outline"
@@ -30,7 +29,7 @@ func raiseTo(t testing.TB, s *store.Store, v clusterversion.Version) {
 func packSome(t testing.TB, s *store.Store, blocks int) {
 	for more := true; more && blocks > 0; blocks-- {
 		var err error
-		more, err = s.History(private.Key{}).Pack(t.Context(), math.MaxInt64, math.MaxInt64)
+		more, err = s.History().Pack(t.Context(), math.MaxInt64, math.MaxInt64)
 		noError(t, err)
 	}
 }
@@ -42,7 +41,7 @@ func addChunk(t testing.TB, s *store.Store, rows []store.EventRow) {
 		traps = append(traps, rows[i].Trap)
 	}
 	commit(t, s, func(tx *store.Tx) error {
-		chunk := tx.Chunk(private.Key{}, trapblock.AppendFrame(nil, traps), len(traps))
+		chunk := tx.Chunk(trapblock.AppendFrame(nil, traps), len(traps))
 		for i := range rows {
 			noError(t, chunk.Add(&rows[i], i, trapblock.KeyStored))
 		}
@@ -88,7 +87,7 @@ func mixedHistory(t *testing.T) (x *Index, docs []doc) {
 		from := 1 + r.Uint64N(segSize+900)
 		to := min(from+r.Uint64N(100), from|2047)
 		commit(t, s, func(tx *store.Tx) error {
-			return tx.Expiry(private.Key{}).DeleteEvents([][2]uint64{{from, to}}, func(futago.Key, uint64) {})
+			return tx.Expiry().DeleteEvents([][2]uint64{{from, to}}, func(futago.Key, uint64) {})
 		})
 		docs = slices.DeleteFunc(docs, func(d doc) bool { return from <= d.row.ID && d.row.ID <= to })
 	}

@@ -13,7 +13,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/syslog"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
@@ -36,7 +35,7 @@ func commit(t testing.TB, s *store.Store, f func(*store.Tx) error) {
 
 func deleteZone(t testing.TB, s *store.Store, zone uint64) {
 	commit(t, s, func(tx *store.Tx) error {
-		return tx.Expiry(private.Key{}).DeleteEvents([][2]uint64{{zone * 2048, zone*2048 + 2047}}, func(futago.Key, uint64) {})
+		return tx.Expiry().DeleteEvents([][2]uint64{{zone * 2048, zone*2048 + 2047}}, func(futago.Key, uint64) {})
 	})
 }
 
@@ -90,7 +89,7 @@ func syntheticEvent(r *rand.Rand, id uint64) (e store.EventRow, raw int) {
 // BenchmarkPacked measures the size of a packed history, searches and deletion.
 func BenchmarkPacked(b *testing.B) {
 	s, r := openStore(b, b.TempDir()), rand.New(rand.NewPCG(1, 1))
-	x, h := openIndex(b, s), s.History(private.Key{})
+	x, h := openIndex(b, s), s.History()
 	x.maxTerms = maxTerms
 	commit(b, s, func(tx *store.Tx) error {
 		return tx.PutState(clusterversion.StateName, clusterversion.Encode(clusterversion.V2))

@@ -6,7 +6,6 @@ import (
 	"sync"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/internal/trap/outline"
 	"github.com/futago/futago/store"
@@ -60,7 +59,7 @@ func (x *Index) filter(ctx context.Context, q futago.EventQuery, names *mib.Tabl
 	}
 	f, err := store.NewFilter(q, origins)
 	if err == nil {
-		f.UseNames(private.Key{}, names)
+		f.UseNames(names)
 	}
 	return f, err
 }
@@ -249,7 +248,7 @@ func (w *walk) lookup(ctx context.Context, ids []uint64) error {
 		return w.lookupHalves(ctx, ids, add)
 	}
 	if w.outlines {
-		return w.x.o.Store.Outlines(ctx, private.Key{}, w.f, ids, add)
+		return w.x.o.Store.Outlines(ctx, w.f, ids, add)
 	}
 	return w.x.o.Store.Lookup(ctx, w.f, ids, add)
 }

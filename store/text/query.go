@@ -9,7 +9,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/internal/trap/trapview"
 )
@@ -88,7 +87,7 @@ func cutTerm(s string) (t term, rest string) {
 }
 
 // Terms returns each clause together with its alternatives.
-func (q Query) Terms(private.Key) (terms []Query) {
+func (q Query) Terms() (terms []Query) {
 	for start, end := 0, 1; start < len(q); end++ {
 		if end == len(q) || !q[end].Or {
 			terms, start = append(terms, q[start:end]), end
@@ -99,7 +98,7 @@ func (q Query) Terms(private.Key) (terms []Query) {
 
 // required returns the clauses that every match has.
 func (q Query) required() (list Query) {
-	for _, alternatives := range q.Terms(private.Key{}) {
+	for _, alternatives := range q.Terms() {
 		if len(alternatives) == 1 && !alternatives[0].Not {
 			list = append(list, alternatives[0])
 		}
@@ -163,7 +162,7 @@ func NewMatcher(q Query) *Matcher {
 }
 
 // UseNames has the matcher also search the line that uploaded MIBs give a trap.
-func (m *Matcher) UseNames(_ private.Key, names *mib.Table) { m.names = names }
+func (m *Matcher) UseNames(names *mib.Table) { m.names = names }
 
 func (m *Matcher) fields(t *futago.Trap, visit func(string)) {
 	fields(t, visit, m.addresses)

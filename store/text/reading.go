@@ -7,16 +7,15 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/inputfact"
-	"github.com/futago/futago/internal/private"
 )
 
 // Reading says what the query's operators do, because text that is copied from a log may have them by accident.
-func (q Query) Reading(private.Key) (facts []*futago.Fact) {
+func (q Query) Reading() (facts []*futago.Fact) {
 	excluded := slices.DeleteFunc(slices.Clone(q), func(c Clause) bool { return !c.Not })
 	if len(excluded) > 0 {
 		facts = append(facts, inputfact.SearchExcludes.New(excluded.quoted()))
 	}
-	for _, alternatives := range q.Terms(private.Key{}) {
+	for _, alternatives := range q.Terms() {
 		if len(alternatives) > 1 {
 			facts = append(facts, inputfact.SearchAlternatives.New(alternatives.quoted()))
 		}

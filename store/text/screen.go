@@ -8,15 +8,13 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
-
-	"github.com/futago/futago/internal/private"
 )
 
 // Screen returns a test that rules out most traps without decoding them. It takes bytes that
 // contain each of a trap's fields, except those that are words of the dictionary, and reports
 // whether the query may match. It is for one goroutine, and not for SNMP traps, whose MIB names
 // are searched too.
-func (q Query) Screen(_ private.Key, dictionary []string) func(encoded []byte) bool {
+func (q Query) Screen(dictionary []string) func(encoded []byte) bool {
 	var needles [][]byte
 	known := strings.ToLower(strings.Join(dictionary, " "))
 	for _, c := range q.required() {

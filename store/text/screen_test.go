@@ -8,7 +8,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 func TestScreen_PassesWhatMatches(t *testing.T) {
@@ -21,14 +20,14 @@ func TestScreen_PassesWhatMatches(t *testing.T) {
 		encoded := pieces.Draw(t, "before") + trap.Message + pieces.Draw(t, "after")
 		Fields(trap, func(s string) {
 			Tokens(s, nil, func(token []byte) {
-				if q := Parse(string(token)); NewMatcher(q).Match(trap) && !q.Screen(private.Key{}, []string{"Bare"})([]byte(encoded)) {
+				if q := Parse(string(token)); NewMatcher(q).Match(trap) && !q.Screen([]string{"Bare"})([]byte(encoded)) {
 					t.Errorf("%q is ruled out for %q", encoded, token)
 				}
 			})
 		})
 	})
 	for query, want := range map[string]bool{"link down": false, "LINK u*": true, "link 復旧": false, "障害": true} {
-		if got := Parse(query).Screen(private.Key{}, nil)([]byte("\xff\x80Link up 障害")); got != want {
+		if got := Parse(query).Screen(nil)([]byte("\xff\x80Link up 障害")); got != want {
 			t.Errorf("%s: %t", query, got)
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"syscall"
 
 	"github.com/futago/futago/agent/shim"
-	"github.com/futago/futago/internal/private"
 )
 
 // confine runs a command as a user, in a process group that a timeout kills as a whole.
@@ -15,5 +14,5 @@ func confine(cmd *exec.Cmd, user string) error {
 	if user == "" {
 		return nil
 	}
-	return shim.RunAs(private.Key{}, cmd, user)
+	return shim.RunAs(cmd, user)
 }

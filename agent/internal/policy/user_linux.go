@@ -6,14 +6,13 @@ import (
 	"syscall"
 
 	"github.com/futago/futago/agent/shim"
-	"github.com/futago/futago/internal/private"
 )
 
 // privileged reports whether a command would get user ID 0, whatever that user is called.
 func privileged(user string) (bool, error) {
 	cmd := &exec.Cmd{SysProcAttr: &syscall.SysProcAttr{}}
 	if user != "" {
-		if err := shim.RunAs(private.Key{}, cmd, user); err != nil {
+		if err := shim.RunAs(cmd, user); err != nil {
 			return false, err
 		}
 	}

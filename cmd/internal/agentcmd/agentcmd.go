@@ -28,7 +28,6 @@ import (
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/memlimit"
 )
@@ -128,7 +127,7 @@ func (c *enrolCmd) Run(e *Env) error {
 	enrolment := identity.Enrolment{Dir: cfg.DataDir, Token: c.Token, Name: c.Name, HostNames: agent.HostNames(cfg), Proxy: proxy}
 	former, _ := identity.Load(cfg.DataDir) // a damaged one is replaced
 	if former != nil && !c.Force {
-		if same, err := former.Covers(e.Ctx, private.Key{}, enrolment); err != nil {
+		if same, err := former.Covers(e.Ctx, enrolment); err != nil {
 			return err
 		} else if same {
 			return c.keepIdentity(e, former)
@@ -143,7 +142,7 @@ func (c *enrolCmd) Run(e *Env) error {
 		return err
 	}
 	if e.structured() {
-		problem := agent.Problem(e.Ctx, private.Key{}, cfg)
+		problem := agent.Problem(e.Ctx, cfg)
 		return printJSON(e.Out, enrolOutput{Effect: effectOfEnrolling(former), Name: id.Name(), Problem: problem})
 	}
 	where := ""
@@ -151,14 +150,14 @@ func (c *enrolCmd) Run(e *Env) error {
 		where = " --config " + c.Config
 	}
 	fmt.Fprintf(e.Out, "This host is agent %s of the managers at %v.\n", id.Name(), id.Managers())
-	if s, _, _ := agent.ReadStatus(cfg.DataDir); !journal.InUse(private.Key{}, cfg.DataDir) {
+	if s, _, _ := agent.ReadStatus(cfg.DataDir); !journal.InUse(cfg.DataDir) {
 		fmt.Fprintf(e.Out, "Start it with: futago agent install%s\n", where)
 	} else if s.ID != "" {
 		fmt.Fprintf(e.Out, "The running agent switches to this identity within seconds. Verify with: futago agent check%s\n", where)
 	} else { // an older release
 		fmt.Fprintf(e.Out, "The running agent still has its old identity. Restart it with: futago agent install%s\n", where)
 	}
-	if problem := agent.Problem(e.Ctx, private.Key{}, cfg); problem != "" {
+	if problem := agent.Problem(e.Ctx, cfg); problem != "" {
 		fmt.Fprintf(e.Out, "Note: %s\n", problem)
 	}
 	if former != nil && former.Name() == id.Name() {
@@ -251,12 +250,12 @@ func (c *checkCmd) Run(e *Env) error {
 		state := "ok    "
 		if s.Err != nil {
 			state, s.Detail = "FAILED", s.Err.Error()
-		} else if s.Note(private.Key{}) {
+		} else if s.Note() {
 			state = "note  "
 		}
 		fmt.Fprintf(e.Out, "%s  %s: %s\n", state, s.Name, s.Detail)
 	})
-	if err == nil && c.Running && !journal.InUse(private.Key{}, cfg.DataDir) {
+	if err == nil && c.Running && !journal.InUse(cfg.DataDir) {
 		return futago.Errorf(futago.CodeUnavailable, "the agent is not running").WithAction("start it with futago agent install, or see its log")
 	}
 	return err
@@ -324,7 +323,7 @@ func (c *statusCmd) Run(e *Env) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return futago.Errorf(futago.CodeForbidden, "the agent's status cannot be read").WithAction("run this as root").Wrap(err)
 	}
-	hidden := !s.Running && journal.InUse(private.Key{}, cfg.DataDir) // in another PID namespace
+	hidden := !s.Running && journal.InUse(cfg.DataDir) // in another PID namespace
 	s.Running = s.Running || hidden
 	records, err := journal.Runs(cfg.DataDir) // those that can be read
 	for _, r := range records {

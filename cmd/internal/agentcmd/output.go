@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/cluster/enrol"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/effect"
 )
 
@@ -64,7 +63,7 @@ func (c *enrolCmd) keepIdentity(e *Env, id *identity.Identity) error {
 	case c.DryRun:
 		outcome = "it would learn the token's addresses"
 	default:
-		if _, err := id.Readdress(private.Key{}, c.Token); err != nil {
+		if _, err := id.Readdress(c.Token); err != nil {
 			return err
 		}
 		outcome = "it now also knows the token's addresses"

@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/service"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/private"
 )
 
 type uninstallCmd struct {
@@ -41,7 +40,7 @@ func (c *uninstallCmd) Run(e *Env) error {
 		}
 		fmt.Fprintln(e.Out, "Removed the service.")
 	}
-	if journal.InUse(private.Key{}, cfg.DataDir) {
+	if journal.InUse(cfg.DataDir) {
 		return futago.Errorf(futago.CodeConflict, "the agent is still running").WithAction("stop it, and repeat this command")
 	}
 	paths := []string{c.Config}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 )
 
 type appender interface {
@@ -13,7 +12,7 @@ type appender interface {
 }
 
 type stamper interface {
-	Stamp(private.Key) (at time.Time, release func())
+	Stamp() (at time.Time, release func())
 }
 
 // Stamp returns the current time. If the producer is the spool's, the watermark does not
@@ -21,7 +20,7 @@ type stamper interface {
 // cannot require this.
 func Stamp(producer appender) (at time.Time, release func()) {
 	if s, ok := producer.(stamper); ok {
-		return s.Stamp(private.Key{})
+		return s.Stamp()
 	}
 	return time.Now(), func() {}
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/store"
@@ -60,7 +59,7 @@ func writeHistory(b *testing.B, path string, nodes int, now time.Time) {
 
 func (h *history) put(class, name string, v any) {
 	doc, err := json.Marshal(v)
-	must(h.B, errors.Join(err, h.tx.Records(private.Key{}).Write(record.Doc{Class: class, Name: name, Value: doc})))
+	must(h.B, errors.Join(err, h.tx.Records().Write(record.Doc{Class: class, Name: name, Value: doc})))
 }
 
 // each spreads a number of things evenly over some days, on random nodes.
@@ -142,7 +141,7 @@ func (h *history) results(commit func(func())) {
 			of := samples.Identity{Node: futago.FacilityID(fmt.Sprint("n", i/checksOfNode)), Monitor: fmt.Sprint("m", i%checksOfNode), Type: monitoring.UpType, Metric: monitoring.UpMetric}
 			c.Series = append(c.Series, samples.Series{ID: uint32(i + 1), Identity: of, Name: timeseries.Name(of), Day: h.now.UnixMilli() / timeseries.Day})
 		}
-		must(h.B, h.tx.WriteSamples(private.Key{}, &c))
+		must(h.B, h.tx.WriteSamples(&c))
 		h.put("sample cursor", "samples", map[string]int{"batch": int(blocks), "series": len(c.Series)})
 		h.put(string(timeseries.Progresses), timeseries.ProgressName, timeseries.Progress{Sealed: uint64(blocks), Summarised: summaries, SealedAt: h.now, LastBlock: blocks, DefaultMiB: 10_000})
 		h.put(string(record.Positions), timeseries.ProgressName, record.Position{Step: 1})
@@ -172,5 +171,5 @@ func (h *history) block(id uint32, from time.Time, minutes int, encode func([]ti
 		c.Chunks = append(c.Chunks, samples.Chunk{Block: id, Series: uint32(i + 1), Data: data})
 		c.Block.Bytes += int64(len(data))
 	}
-	must(h.B, h.tx.WriteSamples(private.Key{}, &c))
+	must(h.B, h.tx.WriteSamples(&c))
 }

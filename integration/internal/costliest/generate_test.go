@@ -11,7 +11,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/yamljson"
@@ -114,7 +113,7 @@ func (c *cluster) models(t *testing.T, k resource.Kind) (list []model) {
 		t.Fatalf("the kind %s needs an example, or a seed here", info.Name)
 	case !listed:
 		examples := reflect.New(reflect.SliceOf(k.Type())).Elem()
-		must(t, yamljson.ReadList(private.Key{}, []byte(info.Example), examples))
+		must(t, yamljson.ReadList([]byte(info.Example), examples))
 		text, err := json.Marshal(examples.Index(0).Interface())
 		must(t, err)
 		texts = []string{string(text)}

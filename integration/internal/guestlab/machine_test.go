@@ -23,7 +23,6 @@ import (
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/vm"
 	"github.com/futago/futago/internal/failover/guest/qemu"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/test/tier"
 )
 
@@ -73,7 +72,7 @@ func buildImage(t testing.TB) vmimage.Image {
 	image, err := vm.Options{
 		Files:   map[string]string{"/futago-guest": guestBinary(t)},
 		Modules: []string{"virtio_pci", "virtio_console", "virtio_net", "virtio_blk", "pvpanic_pci", "pvpanic_mmio", "dummy", "button", "evdev"},
-	}.Image(t.Context(), private.Key{}, t.TempDir())
+	}.Image(t.Context(), t.TempDir())
 	must(t, err)
 	return image
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/text/hostname"
 )
@@ -28,7 +27,7 @@ func (s *Set) nameHost(h *Hit, node futago.FacilityID, t *futago.Trap) {
 	if host == "" {
 		return
 	}
-	named, undecided := s.config.Nodes.Named(private.Key{}, h.origin)
+	named, undecided := s.config.Nodes.Named(h.origin)
 	local := host == "localhost" || strings.HasPrefix(host, "localhost.")
 	switch {
 	case undecided && h.origin.Address.IsValid():

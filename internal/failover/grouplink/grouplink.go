@@ -20,7 +20,6 @@ import (
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/internal/failover/grant"
 	"github.com/futago/futago/internal/host/dial"
-	"github.com/futago/futago/internal/private"
 )
 
 const (
@@ -63,7 +62,7 @@ func (l *Link) Use(dir *cluster.Dir) {
 	if l.keys != dir.Keys() {
 		l.keys = dir.Keys()
 		l.dialer = link.NewDialer(l.node.ClusterID, l.keys, nil)
-		l.dialer.UseBook(private.Key{}, dial.Open(dir.Path(dial.File)))
+		l.dialer.UseBook(dial.Open(dir.Path(dial.File)))
 		l.dialer.SetFurther(peer, l.Further)
 		l.client = l.dialer.Client(peer)
 		if l.restart != nil {

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 )
 
 // ConfigName is the file with which a host opts in. It lies where a manager's host has futago.toml.
@@ -47,7 +46,7 @@ func Default() Config {
 func Load(path string) (Config, error) {
 	c := Default()
 	const command = "futago groups enable"
-	if err := config.ReadInto(private.Key{}, path, &c, command, command); err != nil {
+	if err := config.ReadInto(path, &c, command, command); err != nil {
 		return c, err
 	}
 	return c, c.Validate()

@@ -27,7 +27,6 @@ import (
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/grouplink"
 	"github.com/futago/futago/internal/failover/guest"
-	"github.com/futago/futago/internal/private"
 )
 
 const (
@@ -62,12 +61,12 @@ func Open(c Config, log *slog.Logger) (*Node, error) {
 	}
 	n := &Node{
 		NodeLink: grouplink.NodeLink{Listen: c.Listen, Certificate: r.certificate},
-		route:    r, client: report.Over(private.Key{}, r), log: log,
+		route:    r, client: report.Over(r), log: log,
 		peerPath: filepath.Join(c.DataDir, peerFile), failed: make(chan struct{}, 1),
 	}
 	n.checks = health.New(health.Options{Logger: log, Checks: []health.Check{
-		controller.InterfaceCheck(private.Key{}, host.Health.Interface, n.links.probe),
-		controller.OutsideCheck(private.Key{}, host.Health, c.DataDir, n.peerAddresses),
+		controller.InterfaceCheck(host.Health.Interface, n.links.probe),
+		controller.OutsideCheck(host.Health, c.DataDir, n.peerAddresses),
 	}})
 	var peer futago.GroupPeer
 	stored, err := atomicfile.ReadSummed(n.peerPath)

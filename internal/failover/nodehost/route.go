@@ -19,7 +19,6 @@ import (
 	"github.com/futago/futago/agent/uplink"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 )
 
 // failurePause limits the rate of failed requests, because hundreds of nodes may be waiting for one election.
@@ -44,13 +43,13 @@ type route struct {
 
 // reload adopts the agent's identity and its list of managers, if either has changed.
 func (r *route) reload() error {
-	id, up, err := agent.Connect(private.Key{}, r.agent)
+	id, up, err := agent.Connect(r.agent)
 	if err != nil {
 		return err
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	sameCertificate := r.id != nil && id.ID(private.Key{}) == r.id.ID(private.Key{}) && id.Until().Equal(r.id.Until())
+	sameCertificate := r.id != nil && id.ID() == r.id.ID() && id.Until().Equal(r.id.Until())
 	if sameCertificate {
 		r.up.SetManagers(up.Managers())
 		return nil

@@ -11,7 +11,6 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/futago/futago/internal/host/cpuqueue"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/memlimit"
 )
@@ -56,7 +55,7 @@ type postings struct {
 }
 
 func newLabelIndex() *labelIndex {
-	return &labelIndex{lock: semaphore.NewWeighted(1), limit: int(min(memlimit.Capacity(private.Key{})/32, 64<<20))}
+	return &labelIndex{lock: semaphore.NewWeighted(1), limit: int(min(memlimit.Capacity()/32, 64<<20))}
 }
 
 // indexable excludes the labels that Futago offers or rewrites. All others are fixed for a series.

@@ -7,7 +7,6 @@ import (
 	"github.com/prometheus/prometheus/promql"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/memlimit"
 )
 
@@ -22,8 +21,8 @@ type pool struct {
 
 // Monitors have their own pool, so that clients cannot make them fail.
 var (
-	clientPool  = sync.OnceValue(func() *pool { return &pool{limit: min(memlimit.Capacity(private.Key{})/5, 2<<30)} })
-	monitorPool = sync.OnceValue(func() *pool { return &pool{limit: min(memlimit.Capacity(private.Key{})/10, 1<<30)} })
+	clientPool  = sync.OnceValue(func() *pool { return &pool{limit: min(memlimit.Capacity()/5, 2<<30)} })
+	monitorPool = sync.OnceValue(func() *pool { return &pool{limit: min(memlimit.Capacity()/10, 1<<30)} })
 )
 
 // reservation is one query's part of a pool.

@@ -15,7 +15,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/internal/text/webpage"
@@ -155,7 +154,7 @@ func (s httpStep) run(ctx context.Context, o webpage.Options, vars monitoring.Va
 		return res, page, futago.Errorf(futago.CodeInvalid, "the response to HEAD has no body to search")
 	}
 	o.Text = s.expect != nil || s.reject != nil || len(s.JSON) > 0
-	res, page, err = httpprobe.Probe{URL: address, Contains: s.Contains, Insecure: o.TLS.InsecureSkipVerify}.Fetch(ctx, private.Key{}, r, o)
+	res, page, err = httpprobe.Probe{URL: address, Contains: s.Contains, Insecure: o.TLS.InsecureSkipVerify}.Fetch(ctx, r, o)
 	if err == nil && s.reject != nil && s.expect == nil && page.Text == "" {
 		return res, page, futago.Errorf(futago.CodeInvalid, "the response of %s has no body to search for %q", address, s.Reject)
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/icmp"
 )
 
@@ -23,7 +22,7 @@ type echoes struct {
 }
 
 func (e *echoes) send(ctx context.Context, to netip.Addr) {
-	took, err := icmp.Echo(ctx, private.Key{}, to)
+	took, err := icmp.Echo(ctx, to)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if err != nil {

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	httpprobe "github.com/futago/futago/probes/http"
 )
 
@@ -31,7 +30,7 @@ func newPrometheus(c *monitoring.Prometheus) monitoring.Checker {
 	}
 	var rates monitoring.Rates[float64]
 	return func(ctx context.Context) (r monitoring.Result) {
-		res, _, err := httpprobe.Probe{URL: c.URL, Insecure: c.Insecure}.Fetch(ctx, private.Key{}, request, options)
+		res, _, err := httpprobe.Probe{URL: c.URL, Insecure: c.Insecure}.Fetch(ctx, request, options)
 		if err != nil {
 			return monitoring.Failure(err)
 		}

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/internal/text/webpage"
 	httpprobe "github.com/futago/futago/probes/http"
@@ -58,7 +57,7 @@ func (s scraper) check(ctx context.Context) monitoring.Result {
 		request.Header = request.Header.Clone()
 		request.Header.Set("X-Prometheus-Scrape-Timeout-Seconds", strconv.FormatFloat(deadline.Sub(start).Round(10*time.Millisecond).Seconds(), 'f', -1, 64))
 	}
-	res, page, err := httpprobe.Probe{URL: s.URL, Insecure: s.Insecure}.Fetch(ctx, private.Key{}, request, s.options)
+	res, page, err := httpprobe.Probe{URL: s.URL, Insecure: s.Insecure}.Fetch(ctx, request, s.options)
 	item := latency(start)
 	found.Seconds = time.Since(start).Round(time.Microsecond).Seconds()
 	if err == nil {

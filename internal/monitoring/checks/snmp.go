@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/charset"
 	"github.com/futago/futago/internal/text/compiled"
@@ -92,7 +91,7 @@ func newSNMP(c *monitoring.SNMP, n *futago.Node, keys resource.Keys) monitoring.
 			get, walk := surveyed(c.ChoosesLinks())
 			probe.Get, probe.Walk = slices.Concat(p.Get, get), slices.Concat(p.Walk, walk)
 		}
-		reading, err := probe.ReadText(ctx, private.Key{}, decode)
+		reading, err := probe.Read(ctx, decode)
 		if err != nil {
 			return snmpFailure(&access, err), nil
 		}

@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/monitoring/device/snmpagent"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/charset"
 	"github.com/futago/futago/probes/snmp"
@@ -45,7 +44,7 @@ func visitSNMP(n *futago.Node, keys resource.Keys, ask func(context.Context, snm
 		return text(oid, b)
 	}
 	return at(monitoring.Endpoint{}, n, 0, func(ctx context.Context, to netip.AddrPort) (r monitoring.Result, _ error) {
-		err := snmp.Probe{Address: to.Addr(), Access: access}.Visit(ctx, private.Key{}, decode, func(agent snmpagent.Agent) (err error) {
+		err := snmp.Probe{Address: to.Addr(), Access: access}.Visit(ctx, decode, func(agent snmpagent.Agent) (err error) {
 			r, err = ask(ctx, agent)
 			return err
 		})

@@ -173,12 +173,14 @@ func TestTableIsReadWithoutSurplus(t *testing.T) {
 	}
 	n := d.serve(t)
 	probe := snmp.Probe{Address: n.Addresses[0], Access: *n.SNMP, Walk: columns}
-	_, err := probe.Read(t.Context())
+	_, err := probe.Read(t.Context(), asText)
 	if most := int64(firstRequest + (len(columns)-1)*(ports+1)); err != nil || d.sent.Load() > most {
 		t.Errorf("the agent has sent %d variables, want at most %d: %v", d.sent.Load(), most, err)
 	}
 	probe.Walk = []string{ifDescr, hrSWRunName}
-	if reading, err := probe.Read(t.Context()); err != nil || len(reading[hrSWRunName]) != 60 {
+	if reading, err := probe.Read(t.Context(), asText); err != nil || len(reading[hrSWRunName]) != 60 {
 		t.Errorf("a longer column has %d rows: %v", len(reading[hrSWRunName]), err)
 	}
 }
+
+func asText(_ string, b []byte) (string, bool) { return string(b), true }

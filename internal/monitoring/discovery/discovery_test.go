@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
 	"github.com/futago/futago/internal/monitoring/relayid"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/repository"
 )
 
@@ -100,7 +99,7 @@ func (s *testSite) accept(want string, hosts ...sweep.FoundHost) ScanProposal {
 	s.must(e.Import(w.Repository, false))
 	c, err := e.Change()
 	s.must(err)
-	s.Index, s.Monitors = s.Index.Updated(private.Key{}, c, 0, time.Time{}), append(s.Monitors, w.Monitors...)
+	s.Index, s.Monitors = s.Index.Updated(c, 0, time.Time{}), append(s.Monitors, w.Monitors...)
 	for _, d := range w.Dependencies {
 		s.must(alert.Dependencies.Validate(&d))
 		s.Dependencies = append(slices.DeleteFunc(s.Dependencies, func(old alert.Dependency) bool { return old.Name == d.Name }), d)

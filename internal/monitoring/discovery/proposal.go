@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
 	"github.com/futago/futago/internal/monitoring/relayid"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/human"
 )
 
@@ -166,7 +165,7 @@ func (p *proposer) change(nodes []futago.Node, scopes ...futago.Scope) {
 	for _, s := range scopes {
 		p.scopes[s.ID] = s
 	}
-	p.Index = p.Index.Updated(private.Key{}, futago.RepositoryChange{Nodes: nodes, Scopes: scopes}, 0, time.Time{})
+	p.Index = p.Index.Updated(futago.RepositoryChange{Nodes: nodes, Scopes: scopes}, 0, time.Time{})
 }
 
 func (p *proposer) addNodes() {

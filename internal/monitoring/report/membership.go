@@ -6,7 +6,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/repository"
 )
 
@@ -29,7 +28,7 @@ func Moves(before *repository.Index, c futago.RepositoryChange) (moves []Move) {
 	if len(changed) == 0 {
 		return nil
 	}
-	after := before.Updated(private.Key{}, c, 0, time.Time{})
+	after := before.Updated(c, 0, time.Time{})
 	var nodes []futago.FacilityID
 	for _, id := range changed {
 		nodes = append(nodes, before.Nodes(id)...)

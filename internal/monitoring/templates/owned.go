@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/repository"
 )
@@ -71,7 +70,7 @@ func (w *Writes) warn(f *futago.Fact) { w.Warnings = append(w.Warnings, fact.Tex
 
 // Affects reports whether [Complete] can have anything to do for an edit, whose change is c.
 func Affects(e *repository.Edit, x *repository.Index, c futago.RepositoryChange) bool {
-	return len(e.Held(private.Key{})) > 0 || slices.ContainsFunc(c.Nodes, func(n futago.Node) bool {
+	return len(e.Held()) > 0 || slices.ContainsFunc(c.Nodes, func(n futago.Node) bool {
 		old, _ := x.Node(n.ID)
 		return n.Templates != nil || !maps.Equal(n.Variables, old.Variables)
 	})
@@ -194,7 +193,7 @@ func (c *completion) warnOfCase(n, old *futago.Node) {
 }
 
 func (c *completion) warnOfKept() {
-	for _, id := range c.edit.Held(private.Key{}) {
+	for _, id := range c.edit.Held() {
 		c.keeping[id] = true
 	}
 	for _, id := range c.keeping.sorted() {
@@ -210,7 +209,7 @@ func (c *completion) warnOfKept() {
 // edited returns the repository as the edit leaves it so far.
 func (c *completion) edited() (*repository.Index, error) {
 	change, err := c.edit.Change()
-	return c.site.Index.Updated(private.Key{}, change, 0, time.Time{}), err
+	return c.site.Index.Updated(change, 0, time.Time{}), err
 }
 
 // rejoin keeps a node in a template's scope although the same edit lists the scope without it.
@@ -390,7 +389,7 @@ func (w *Writes) Differences(x *repository.Index, c futago.RepositoryChange) []r
 		}
 	}
 	if len(before) > 0 {
-		x = x.Updated(private.Key{}, futago.RepositoryChange{Nodes: before}, 0, time.Time{})
+		x = x.Updated(futago.RepositoryChange{Nodes: before}, 0, time.Time{})
 	}
 	return x.Differences(c)
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 )
@@ -203,7 +202,7 @@ func (p *planner) planRepository() {
 	if len(joined) > 0 {
 		p.Joined = map[futago.FacilityID][]futago.FacilityID{p.shared(): joined}
 	}
-	p.Repository = new(p.Index.Based(private.Key{}, r))
+	p.Repository = new(p.Index.Based(r))
 }
 
 // scopesFirst returns the request's names. With Set, a scope is planned before a node that shares its monitors.

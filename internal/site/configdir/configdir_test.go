@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/repository"
 )
 
@@ -83,11 +82,11 @@ func TestNodesLeaveScopesLast(t *testing.T) {
 	ids := func(list ...futago.FacilityID) []futago.FacilityID { return list }
 	x := repository.New([]futago.Node{{ID: "n1"}, {ID: "n2"}}, []futago.Scope{{ID: "WEB", Nodes: ids("n1")}, {ID: "EU", Parent: "WEB", Nodes: ids("n2")}})
 	first, last := holdDepartures(x, futago.Repository{Scopes: []futago.Scope{{ID: "WWW", Nodes: ids("n1")}, {ID: "EU", Parent: "WWW", Nodes: ids("n2")}}})
-	x = x.Updated(private.Key{}, changeOf(x, first), 0, time.Time{})
+	x = x.Updated(changeOf(x, first), 0, time.Time{})
 	if before, after := x.Nodes("WEB"), x.Nodes("WWW"); !slices.Equal(before, ids("n1", "n2")) || !slices.Equal(after, before) {
 		t.Errorf("in between, WEB has %v and WWW %v", before, after)
 	}
-	x = x.Updated(private.Key{}, changeOf(x, last), 0, time.Time{})
+	x = x.Updated(changeOf(x, last), 0, time.Time{})
 	if !slices.Equal(x.Nodes("WEB"), ids("n1")) {
 		t.Errorf("in the end, WEB has %v", x.Nodes("WEB"))
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/repository"
@@ -20,7 +19,7 @@ func changeOf(x *repository.Index, r futago.Repository) futago.RepositoryChange 
 	c := futago.RepositoryChange{Nodes: slices.Clone(r.Nodes), Scopes: r.Scopes}
 	for i := range c.Nodes {
 		old, _ := x.Node(c.Nodes[i].ID)
-		c.Nodes[i].Platform = repository.PlatformOf(private.Key{}, &c.Nodes[i], &old)
+		c.Nodes[i].Platform = repository.PlatformOf(&c.Nodes[i], &old)
 	}
 	return c
 }

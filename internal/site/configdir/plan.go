@@ -19,7 +19,6 @@ import (
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/loss"
@@ -106,7 +105,7 @@ func PlanFiles(ctx context.Context, c *client.Client, files map[string][]byte, p
 }
 
 func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error) {
-	ctx = client.WithStrongReads(ctx, private.Key{}) // a standby may lack the change that makes the files differ
+	ctx = client.WithStrongReads(ctx) // a standby may lack the change that makes the files differ
 	p.Changes, p.secrets, p.differing = []Change{}, masker{}, map[resource.Kind][]object{}
 	p.pending, p.pruned, p.provided, p.missing = targets{}, targets{}, targets{}, targets{}
 	p.droppedCopies = targets{}
@@ -171,7 +170,7 @@ func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error
 
 func (s section) parse(text []byte) (wanted []object, _ error) {
 	list := reflect.New(reflect.SliceOf(s.kind.Type())).Elem()
-	if err := yamljson.ReadList(private.Key{}, text, list); err != nil {
+	if err := yamljson.ReadList(text, list); err != nil {
 		return nil, err
 	}
 	seen := map[string]bool{}

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
@@ -105,7 +104,7 @@ func (p *Plan) withoutScopeWarnings(s step, w *ownerWrite) step {
 		if p.leavesRemovedTemplate(w) { // the manager sees only a part of that change, and the plan has named what it ends
 			return run(warning.Ignore(ctx), key)
 		}
-		current := client.WithStrongReads(ctx, private.Key{})
+		current := client.WithStrongReads(ctx)
 		joining, err := p.scopeWarnings(current, w.then.Index, w)
 		if err != nil {
 			return err

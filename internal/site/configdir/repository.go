@@ -12,7 +12,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/repository"
@@ -95,7 +94,7 @@ func (p *Plan) compare(x *repository.Index, wanted futago.Repository) (futago.Re
 			differs[d.ID] = true
 			p.noteFacility(d)
 		}
-		x = x.Updated(private.Key{}, c, 0, time.Time{})
+		x = x.Updated(c, 0, time.Time{})
 	}
 	wanted.Nodes = slices.DeleteFunc(slices.Clone(wanted.Nodes), func(n futago.Node) bool { return !differs[n.ID] })
 	wanted.Scopes = slices.DeleteFunc(slices.Clone(wanted.Scopes), func(s futago.Scope) bool { return !differs[s.ID] })

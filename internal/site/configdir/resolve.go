@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/text/secretref"
 	"github.com/futago/futago/internal/text/textfile"
@@ -72,7 +71,7 @@ func (r *Resolver) ReadList(path string, text []byte, list reflect.Value) error 
 	f := resolvedFile{name: path, list: list.Type(), references: map[string]secretref.Reference{}}
 	var pairs []string
 	prefix := newKey()
-	err := yamljson.ReadWithReferences(private.Key{}, text, list, func(ref secretref.Reference) string {
+	err := yamljson.ReadWithReferences(text, list, func(ref secretref.Reference) string {
 		token := fmt.Sprint(prefix, "-", len(f.references))
 		f.references[token] = ref
 		value, _ := json.Marshal(r.resolve(path, ref)) // strings always encode

@@ -18,7 +18,6 @@ import (
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/origin"
 	"github.com/futago/futago/internal/site/kinds"
@@ -259,7 +258,7 @@ func (p *Plan) addOwners(ctx context.Context, changed futago.Repository) (futago
 	if len(unnamed) > 0 {
 		warn(ctx, fact.Text(inputfact.TemplatesUnnamed.New(human.Few(unnamed))))
 	}
-	then := templates.Site{Index: t.Index.Updated(private.Key{}, changeOf(t.Index, changed), 0, time.Time{})}
+	then := templates.Site{Index: t.Index.Updated(changeOf(t.Index, changed), 0, time.Time{})}
 	then.Monitors, then.Dependencies = t.site.Monitors, t.site.Dependencies
 	wishes := t.Wishes(templates.NewSurvey(t.Available, then))
 	var candidates []futago.Node

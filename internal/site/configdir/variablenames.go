@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/secretref"
 	"github.com/futago/futago/yamljson"
 )
@@ -79,7 +78,7 @@ func earlierVariables(dir string) map[Variable]bool {
 	}
 	read := func(file string, list reflect.Value) {
 		text, _ := os.ReadFile(filepath.Join(dir, file))
-		_ = yamljson.ReadWithReferences(private.Key{}, text, list, func(ref secretref.Reference) string {
+		_ = yamljson.ReadWithReferences(text, list, func(ref secretref.Reference) string {
 			token := futago.SealedPrefix + newKey() // a futago.Secret encodes only such text
 			names[token] = ref.Env
 			return token

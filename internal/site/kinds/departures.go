@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 )
@@ -19,7 +18,7 @@ func Departures(x *repository.Index, c futago.RepositoryChange) (list []resource
 	if len(shrinking) == 0 {
 		return nil
 	}
-	next := x.Updated(private.Key{}, c, 0, time.Time{})
+	next := x.Updated(c, 0, time.Time{})
 	for _, id := range slices.Sorted(maps.Keys(shrinking)) {
 		if _, stays := next.Scope(id); !stays {
 			continue

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record/recordtest"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -33,7 +32,7 @@ func FuzzPlan(f *testing.F) {
 	f.Fuzz(func(t *testing.T, kind uint8, file string) {
 		k := kinds.Generic[int(kind)%len(kinds.Generic)]
 		list := reflect.New(reflect.SliceOf(k.Type())).Elem()
-		if yamljson.ReadList(private.Key{}, []byte(file), list) != nil || list.Len() == 0 {
+		if yamljson.ReadList([]byte(file), list) != nil || list.Len() == 0 {
 			return
 		}
 		doc, err := json.Marshal(list.Index(0).Interface())

@@ -17,7 +17,6 @@ import (
 	"github.com/yuin/goldmark/v2/text"
 
 	"github.com/futago/futago/docs"
-	"github.com/futago/futago/internal/private"
 )
 
 // Path is where the console serves the manual.
@@ -42,7 +41,7 @@ type Section struct{ Anchor, Heading, Text string }
 // pages renders each page when it is first needed.
 var pages = sync.OnceValue(func() map[string]func() *Page {
 	all := map[string]func() *Page{}
-	files, _ := fs.Glob(docs.Pages(private.Key{}), "*.md") // the pattern is valid
+	files, _ := fs.Glob(docs.Pages(), "*.md") // the pattern is valid
 	for _, file := range files {
 		name := strings.TrimSuffix(file, ".md")
 		all[name] = sync.OnceValue(func() *Page { return render(name, File(file)) })
@@ -61,7 +60,7 @@ func Open(name string) *Page {
 
 // File returns a page's source or an image, or nil.
 func File(name string) []byte {
-	content, _ := fs.ReadFile(docs.Pages(private.Key{}), name) // nil says that it is missing
+	content, _ := fs.ReadFile(docs.Pages(), name) // nil says that it is missing
 	return content
 }
 

@@ -18,7 +18,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/logalerts"
@@ -89,7 +88,7 @@ func (c Courier) ackLink(channel *notify.Channel, n *alert.Notice, recipient str
 }
 
 func describe(ctx context.Context, replica *task.Replica, m *alert.Message, threads bool) {
-	r, nodes, known := replica.Records(), replica.Machine.Index(private.Key{}), map[alert.Subject]origin{}
+	r, nodes, known := replica.Records(), replica.Machine.Index(), map[alert.Subject]origin{}
 	for i := range m.Alerts {
 		n := &m.Alerts[i]
 		source := alert.Subject{Source: n.Source, Name: n.Name, Key: n.Unit}

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/host/peer"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/takeover"
 	"github.com/futago/futago/manager/internal/task"
@@ -116,7 +115,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 		if cfg, err = e.refresh(ctx, replica, cfg, state); err != nil {
 			return err
 		}
-		state.Version = replica.Machine.Version(private.Key{})
+		state.Version = replica.Machine.Version()
 		clock.follow(state)
 		state.Configure(&cfg.Config)
 		for _, a := range e.attempts {
@@ -141,7 +140,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 		case <-resume:
 		case in := <-e.inputs:
 			e.waiting = in.done
-			state.Version = replica.Machine.Version(private.Key{}) // the source may already use a new one
+			state.Version = replica.Machine.Version() // the source may already use a new one
 			clock.follow(state)
 			e.ended.withdraw(in.Signals)
 			state.Accept(e.now(), in.Input)

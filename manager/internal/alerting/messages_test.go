@@ -25,7 +25,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/manager/internal/alerting"
@@ -183,7 +182,7 @@ func (o *postOffice) step(now time.Time, signals []alert.Signal) (sent []alert.M
 	everything := alert.Selector{Priorities: []alert.Priority{alert.Critical, alert.Warning, alert.Unknown, alert.Info}}
 	config := alert.Config{
 		Routes: []alert.Route{{Name: "all", Selector: everything, Channels: []string{"ops"}, GroupWait: new(futago.Duration(0))}},
-		Nodes:  o.Replica().Machine.Index(private.Key{}),
+		Nodes:  o.Replica().Machine.Index(),
 	}
 	o.state.Accept(now, alert.Input{Signals: signals})
 	o.state.Sweep(now)

@@ -25,7 +25,6 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/internal/trap/mib"
@@ -251,7 +250,7 @@ func realFailure(s *replicatest.Solo, check monitoring.Check) monitoring.Result 
 
 // ruleEpisodes has the first sample of each shipped rule.
 func ruleEpisodes(s *replicatest.Solo) (list []episode) {
-	config := eventrule.Config{Names: mib.NewTable(nil), Nodes: s.Replica().Machine.Index(private.Key{})}
+	config := eventrule.Config{Names: mib.NewTable(nil), Nodes: s.Replica().Machine.Index()}
 	unseen := map[string]eventrule.Rule{}
 	for _, pack := range packs.All() {
 		for _, rule := range pack.Rules {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -57,7 +56,7 @@ func (t Tokens) Newest(ctx context.Context, configured string) string {
 // Replace implements [notify.TokenStore].
 func (t Tokens) Replace(ctx context.Context, configured, successor string) bool {
 	replica, err := t.Env.Replica()
-	if err != nil || replica.Machine.Version(private.Key{}) < clusterversion.V5 {
+	if err != nil || replica.Machine.Version() < clusterversion.V5 {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, tokenCommit)

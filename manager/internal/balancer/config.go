@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/lb"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
@@ -82,7 +81,7 @@ func (c *config) selected(pattern string) ([]*service, error) {
 }
 
 func load(ctx context.Context, replica *task.Replica) (*config, error) {
-	site, err := replica.Store.GroupSite(ctx, private.Key{})
+	site, err := replica.Store.GroupSite(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -65,7 +64,7 @@ func nodesOf(ctx context.Context, replica *task.Replica, monitor string) ([]futa
 	if err != nil || m.Call == nil {
 		return nil, err
 	}
-	return replica.Machine.Index(private.Key{}).Nodes(m.On), nil
+	return replica.Machine.Index().Nodes(m.On), nil
 }
 
 // HasURL reports whether a URL has been issued for a monitor on a node.

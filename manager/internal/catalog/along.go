@@ -5,7 +5,6 @@ import (
 	"context"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
@@ -21,7 +20,7 @@ func (e Editor) planAlong(ctx context.Context, p *plan) error {
 	if p.repository != nil {
 		nodes = p.repository.Change
 	}
-	o := e.newOverlay(e.Replica.Machine.Index(private.Key{}), nodes)
+	o := e.newOverlay(e.Replica.Machine.Index(), nodes)
 	err := o.add(p.batch, resource.Outcome{}, nil)
 	for i := 0; err == nil && i < len(request.Along); i++ {
 		objects := request.Along[i]

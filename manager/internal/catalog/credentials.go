@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -48,7 +47,7 @@ func checkCredentialTargets(ctx context.Context, x *repository.Index, c futago.R
 		w, s := cmp.Or(n.WinRM, &futago.WinRMAccess{}), cmp.Or(n.SSH, &futago.SSHAccess{})
 		return fmt.Sprintln(monitoring.Address(n), cmp.Or(n.SNMP, &futago.SNMPAccess{}).Port, monitoring.ViaOf(in, n), w.Port, w.TLS, w.CA, w.Fingerprint, s.Port, s.HostKey)
 	}
-	next := x.Updated(private.Key{}, c, 0, time.Time{})
+	next := x.Updated(c, 0, time.Time{})
 	for _, s := range c.Scopes { // registration and discovery add nodes later
 		for _, name := range scopeCredentials(next, s.ID) {
 			if !slices.Contains(scopeCredentials(x, s.ID), name) {
@@ -95,7 +94,7 @@ func (e Editor) checkCredentialUsers(ctx context.Context, writes []record.Doc) e
 			return err
 		}
 		for _, s := range scopes {
-			if len(scopeCredentials(e.Replica.Machine.Index(private.Key{}), futago.FacilityID(s.Name))) > 0 {
+			if len(scopeCredentials(e.Replica.Machine.Index(), futago.FacilityID(s.Name))) > 0 {
 				return fmt.Errorf("%s: the rule decides which hosts receive the credentials of scope %s: %w", s.Field, s.Name, refusal)
 			}
 		}

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -84,7 +83,7 @@ func (e Editor) followTemplates(ctx context.Context, p *plan) error {
 }
 
 func (e Editor) newTemplateChange(ctx context.Context) (t templateChange, err error) {
-	x, request := e.Replica.Machine.Index(private.Key{}), resource.RequestOf(ctx)
+	x, request := e.Replica.Machine.Index(), resource.RequestOf(ctx)
 	t = templateChange{
 		Editor: e, overlay: e.newOverlay(x, futago.RepositoryChange{}),
 		options: resource.Change{Force: request.Force, MayWrite: request.MayWrite, By: e.By},
@@ -224,7 +223,7 @@ func (t *templateChange) removeScope(ctx context.Context, id futago.FacilityID, 
 		return nil
 	}
 	t.repository = &command.ChangeRepository{
-		Revision: t.before.Index.Revision(private.Key{}), Change: futago.RepositoryChange{Remove: []futago.FacilityID{id}},
+		Revision: t.before.Index.Revision(), Change: futago.RepositoryChange{Remove: []futago.FacilityID{id}},
 	}
 	return err
 }

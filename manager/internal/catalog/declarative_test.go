@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 )
@@ -70,7 +69,7 @@ func (d declared) refused(err error, want string) {
 }
 
 func (d declared) hasScope(id futago.FacilityID) bool {
-	_, found := d.Replica().Machine.Index(private.Key{}).Scope(id)
+	_, found := d.Replica().Machine.Index().Scope(id)
 	return found
 }
 

@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -34,17 +33,17 @@ const editTimeout = 20 * time.Second
 // Of returns the catalog of a replica.
 func Of(r *task.Replica, keys resource.Keys) resource.Catalog {
 	return resource.Catalog{
-		Kinds: kinds.All, Reader: r.Records(), Keys: keys, Version: r.Machine.Version(private.Key{}),
+		Kinds: kinds.All, Reader: r.Records(), Keys: keys, Version: r.Machine.Version(),
 		Contains: func(scope, node string) bool {
-			return slices.Contains(r.Machine.Index(private.Key{}).Nodes(futago.FacilityID(scope)), futago.FacilityID(node))
+			return slices.Contains(r.Machine.Index().Nodes(futago.FacilityID(scope)), futago.FacilityID(node))
 		},
 		Empty: func(id futago.FacilityID) bool {
-			x := r.Machine.Index(private.Key{})
+			x := r.Machine.Index()
 			_, scope := x.Scope(id)
 			return scope && len(x.Nodes(id)) == 0
 		},
 		Facility: func(_ context.Context, id futago.FacilityID) (bool, error) {
-			x := r.Machine.Index(private.Key{})
+			x := r.Machine.Index()
 			_, node := x.Node(id)
 			_, scope := x.Scope(id)
 			return node || scope, nil
@@ -155,7 +154,7 @@ type stamp struct{ step, repository, beside uint64 }
 
 func stampOf(ctx context.Context, r *task.Replica) (stamp, error) {
 	b, err := record.Begin(ctx, r.Records(), record.Configuration)
-	s := stamp{step: b.Step, repository: r.Machine.Index(private.Key{}).Revision(private.Key{})}
+	s := stamp{step: b.Step, repository: r.Machine.Index().Revision()}
 	beside := resource.RequestOf(ctx).Beside
 	if err == nil && beside != nil {
 		b, err = record.Begin(ctx, r.Records(), beside.Sequence)
@@ -280,12 +279,12 @@ func (e Editor) complete(ctx context.Context, b *record.Batch, nodes *command.Ch
 		return err
 	}
 	var removed []futago.FacilityID
-	if nodes != nil && e.Replica.Machine.Version(private.Key{}) >= clusterversion.V3 {
+	if nodes != nil && e.Replica.Machine.Version() >= clusterversion.V3 {
 		removed = nodes.Change.Remove
 	}
 	var moves []report.Move
-	if nodes != nil && e.Replica.Machine.Version(private.Key{}) >= clusterversion.V5 {
-		moves = report.Moves(e.Replica.Machine.Index(private.Key{}), nodes.Change)
+	if nodes != nil && e.Replica.Machine.Version() >= clusterversion.V5 {
+		moves = report.Moves(e.Replica.Machine.Index(), nodes.Change)
 	}
 	return report.Journal(ctx, e.Replica.Records(), b, start.Changed, moves, removed...)
 }

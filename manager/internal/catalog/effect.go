@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
@@ -31,10 +30,10 @@ func (e Editor) idFor(did effect.Effect) command.ID {
 func (e Editor) recall(ctx context.Context) (bool, error) {
 	recorder := effect.RecorderOf(ctx)
 	if recorder == nil {
-		return e.Replica.Store.Remembered(ctx, private.Key{}, e.ID)
+		return e.Replica.Store.Remembered(ctx, e.ID)
 	}
 	for _, did := range rememberedEffects {
-		found, err := e.Replica.Store.Remembered(ctx, private.Key{}, e.idFor(did))
+		found, err := e.Replica.Store.Remembered(ctx, e.idFor(did))
 		if found {
 			recorder.Report.Effect = did
 		}
@@ -49,7 +48,7 @@ func (e Editor) recall(ctx context.Context) (bool, error) {
 func (e Editor) commitAndRecord(ctx context.Context, p plan, changes []effect.Change, try byte) error {
 	recorder := effect.RecorderOf(ctx)
 	// An older manager recognises a repeated request only by its plain ID.
-	if recorder != nil && e.Replica.Machine.Version(private.Key{}) >= clusterversion.V6 {
+	if recorder != nil && e.Replica.Machine.Version() >= clusterversion.V6 {
 		e.ID = e.idFor(recorder.Judge(changes))
 	}
 	err := e.Budget.spend(ctx, e.Replica, p, func() error { return e.commit(ctx, p, try) })
@@ -111,7 +110,7 @@ func (e Editor) rewritesOf(ctx context.Context, p plan) (list []rewrite, _ error
 }
 
 func (e Editor) repositoryRewrites(c futago.RepositoryChange) (list []rewrite) {
-	x := e.Replica.Machine.Index(private.Key{})
+	x := e.Replica.Machine.Index()
 	nodes, scopes := map[futago.FacilityID]bool{}, map[futago.FacilityID]bool{}
 	for _, n := range c.Nodes {
 		nodes[n.ID] = true

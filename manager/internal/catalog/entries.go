@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
@@ -98,7 +97,7 @@ func (e Editor) introduceGroups(ctx context.Context, parts []command.Proposal) (
 // commit proposes a plan. From cluster version 3 it is one atomic entry, which apply refuses
 // if any configuration has changed since the plan was made.
 func (e Editor) commit(ctx context.Context, p plan, try byte) error {
-	version, c, b := e.Replica.Machine.Version(private.Key{}), Of(e.Replica, e.Keys), p.batch
+	version, c, b := e.Replica.Machine.Version(), Of(e.Replica, e.Keys), p.batch
 	var parts []command.Proposal
 	var endsWithDocument bool
 	b.Writes = nil

@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/yamljson"
 )
@@ -180,7 +179,7 @@ func TestNodeHasATemplateByItselfAndThroughAScope(t *testing.T) {
 		through := func() (list []string) {
 			survey, err := d.surveys.Survey(t.Context(), d.Replica())
 			d.Must(err)
-			s := templates.Site{Index: d.Replica().Machine.Index(private.Key{}), Monitors: d.monitors()}
+			s := templates.Site{Index: d.Replica().Machine.Index(), Monitors: d.monitors()}
 			uses, err := templates.UsesOf(survey.Available(), s, futago.FacilityID(node))
 			d.Must(err)
 			for _, u := range uses {

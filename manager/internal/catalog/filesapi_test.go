@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
@@ -76,7 +75,7 @@ func (o *owners) answer(ctx context.Context, r *http.Request) ([]byte, error) {
 	body, _ := io.ReadAll(r.Body)
 	switch r.Method + " " + r.URL.Path {
 	case "GET /api/v1/repository":
-		return json.Marshal(o.Replica().Machine.Index(private.Key{}).Repository())
+		return json.Marshal(o.Replica().Machine.Index().Repository())
 	case "PUT /api/v1/repository":
 		return replyWith(o.Editor().ChangeRepository(ctx, importing(string(body), false)))
 	case "POST /api/v1/repository/removals":

@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -54,7 +53,7 @@ func (k SecretKeeper) serve(ctx context.Context, r *task.Replica) error {
 			readable, err = k.report(ctx, r)
 			checkedAt, checked = at, start
 		}
-		if err == nil && r.Machine.Version(private.Key{}) >= clusterversion.V3 && (!sealed || at != sealedAt && time.Since(sealing) >= keeperRepeat) {
+		if err == nil && r.Machine.Version() >= clusterversion.V3 && (!sealed || at != sealedAt && time.Since(sealing) >= keeperRepeat) {
 			sealed, err = k.seal(ctx, r)
 			sealedAt, sealing = at, start
 		}

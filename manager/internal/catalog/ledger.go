@@ -7,7 +7,6 @@ import (
 	"maps"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -68,7 +67,7 @@ func (t *totals) add(c resource.Cost, times int64) {
 
 // revisionOf never returns 0, which marks what has not been read.
 func revisionOf(r *task.Replica, class string) uint64 {
-	return 1 + r.Machine.Revision(private.Key{}, class)
+	return 1 + r.Machine.Revision(class)
 }
 
 func price(k resource.Kind, d record.Doc, old priced) (p priced, err error) {
@@ -100,7 +99,7 @@ func (l *ledger) refresh(ctx context.Context, r *task.Replica) (*repository.Inde
 		}
 	}
 	revision := revisionOf(r, string(task.Nodes))
-	x := r.Machine.Index(private.Key{})
+	x := r.Machine.Index()
 	if l.nodeRevision != revision {
 		l.nodeRevision, l.nodeBytes = revision, 0
 		for _, n := range x.Members(futago.ScopeAll) {
@@ -182,7 +181,7 @@ func (l *ledger) draft(x *repository.Index, p plan) (draft, error) {
 	}
 	if p.repository != nil {
 		c := p.repository.Change
-		d.nodes = x.Updated(private.Key{}, c, 0, p.repository.At)
+		d.nodes = x.Updated(c, 0, p.repository.At)
 		touched := map[futago.FacilityID]bool{}
 		for _, id := range c.Remove {
 			touched[id] = true

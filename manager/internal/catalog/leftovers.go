@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/repository"
@@ -30,7 +29,7 @@ func (e Editor) leftovers(ctx context.Context, after record.Reader, x *repositor
 	if len(c.Remove)+len(ended) == 0 {
 		return nil, nil
 	}
-	next := x.Updated(private.Key{}, c, 0, time.Time{})
+	next := x.Updated(c, 0, time.Time{})
 	left, err := readCredentialsLeft(ctx, after, next)
 	if err != nil {
 		return nil, err

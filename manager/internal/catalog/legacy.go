@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -94,7 +93,7 @@ func (e Editor) adoptDependencies(ctx context.Context, k resource.Kind, c *resou
 	if k != alert.Dependencies || len(c.Set) == 0 {
 		return nil
 	}
-	s, err := readSite(ctx, e.Replica.Records(), e.Replica.Machine.Index(private.Key{}), e.version())
+	s, err := readSite(ctx, e.Replica.Records(), e.Replica.Machine.Index(), e.version())
 	if err != nil || !s.library.Recorded {
 		return err
 	}
@@ -186,7 +185,7 @@ func (e Editor) inferredOrigins(ctx context.Context) ([]record.Doc, error) {
 	if err != nil {
 		return nil, err
 	}
-	stored := templates.Site{Index: e.Replica.Machine.Index(private.Key{})}
+	stored := templates.Site{Index: e.Replica.Machine.Index()}
 	if stored.Monitors, err = monitoring.Monitors.All(ctx, r); err != nil {
 		return nil, err
 	}
@@ -227,7 +226,7 @@ func (d *DoubtfulOrigins) Report(ctx context.Context, r *task.Replica, status *f
 }
 
 func doubtfulOrigins(ctx context.Context, r *task.Replica) (facts []*futago.Fact, _ error) {
-	s, err := readSite(ctx, r.Records(), r.Machine.Index(private.Key{}), r.Machine.Version(private.Key{}))
+	s, err := readSite(ctx, r.Records(), r.Machine.Index(), r.Machine.Version())
 	if !templates.Recorded(s.all) { // the advice needs a stored origin
 		return nil, err
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/metric/dashboard"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/manager/internal/task"
@@ -68,7 +67,7 @@ func listScrapes(r *task.Replica, monitors []monitoring.Monitor) (scrapes []list
 			hasOtherChecks[m.On] = true
 		}
 	}
-	nodes := r.Machine.Index(private.Key{})
+	nodes := r.Machine.Index()
 	for i := range monitors {
 		m := &monitors[i]
 		_, onNode := nodes.Node(m.On)

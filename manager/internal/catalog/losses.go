@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/internal/resource"
@@ -72,7 +71,7 @@ func objectOf(k resource.Kind, name string) effect.Object {
 // It reads the open alerts and other state only if the plan takes something away.
 func (e Editor) lossesOf(ctx context.Context, p plan) ([]effect.Loss, error) {
 	x := &aftermath{
-		Editor: e, writes: p.batch.Writes, before: e.Replica.Machine.Index(private.Key{}),
+		Editor: e, writes: p.batch.Writes, before: e.Replica.Machine.Index(),
 		removedNodes: map[futago.FacilityID]bool{}, stoppedChecks: map[check]bool{},
 		stoppedMonitors: map[string]bool{}, rules: map[string]*eventrule.Rule{}, losses: p.losses,
 	}
@@ -136,7 +135,7 @@ func (x *aftermath) compareMonitors(ctx context.Context, c futago.RepositoryChan
 	takesNodesAway := takesNodesAway(x.before, c)
 	rewritesMonitors := slices.ContainsFunc(x.writes, func(w record.Doc) bool { return w.Class == monitoring.Monitors.Class })
 	if !c.Empty() && (takesNodesAway || rewritesMonitors) {
-		x.after = x.before.Updated(private.Key{}, c, 0, time.Time{})
+		x.after = x.before.Updated(c, 0, time.Time{})
 	}
 	for _, id := range c.Remove {
 		if hasNode(x.before, id) && !hasNode(x.after, id) {
@@ -271,7 +270,7 @@ func (x *aftermath) findPauses(ctx context.Context) error {
 var errFound = errors.New("found")
 
 func (x *aftermath) hasSamples(ctx context.Context, f samples.Filter) (bool, error) {
-	err := x.Replica.Store.Samples(private.Key{}).Series(ctx, f, func(samples.Series) error { return errFound })
+	err := x.Replica.Store.Samples().Series(ctx, f, func(samples.Series) error { return errFound })
 	if errors.Is(err, errFound) {
 		return true, nil
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -36,7 +35,7 @@ func (e Editor) newOverlay(x *repository.Index, c futago.RepositoryChange) *over
 	o := &overlay{stored: e.Replica.Records(), catalog: Of(e.Replica, e.Keys), place: map[resource.Target]int{}}
 	o.batch.Sequence = record.Configuration
 	o.catalog.Reader, o.catalog.Now = o, e.Now()
-	next := sync.OnceValue(func() *repository.Index { return x.Updated(private.Key{}, c, 0, time.Time{}) })
+	next := sync.OnceValue(func() *repository.Index { return x.Updated(c, 0, time.Time{}) })
 	o.catalog.Facility = func(_ context.Context, id futago.FacilityID) (bool, error) {
 		return x.Nodes(id) != nil || next().Nodes(id) != nil, nil
 	}

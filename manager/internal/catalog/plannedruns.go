@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/fact/inputfact"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
@@ -86,7 +85,7 @@ func changedRuns(ctx context.Context, r record.Reader, state futago.TriggerState
 			at = c.Due
 		}
 		if at.After(now) {
-			runs = append(runs, compiled.Starts(private.Key{}, state, at, at.Add(1), 1)...)
+			runs = append(runs, compiled.Starts(state, at, at.Add(1), 1)...)
 		}
 	}
 	return runs, nil

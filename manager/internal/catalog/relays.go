@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/relayid"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -50,7 +49,7 @@ func (e Editor) checkRelays(ctx context.Context, x *repository.Index, c futago.R
 	refuse := func(id futago.FacilityID) error {
 		return fmt.Errorf("%s: the change decides which relay receives the credentials of monitors: %w", id, refusal)
 	}
-	next, relays := x.Updated(private.Key{}, c, 0, time.Time{}), map[futago.FacilityID]bool{}
+	next, relays := x.Updated(c, 0, time.Time{}), map[futago.FacilityID]bool{}
 	for _, n := range next.Members(futago.ScopeAll) {
 		via, before := monitoring.ViaOf(next, n), futago.FacilityID("")
 		if old, exists := x.Node(n.ID); exists {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/raftfsm/command"
@@ -22,7 +21,7 @@ func (e Editor) ChangeRepository(ctx context.Context, edit func(*repository.Edit
 		if repeated {
 			return p, nil
 		}
-		x := e.Replica.Machine.Index(private.Key{})
+		x := e.Replica.Machine.Index()
 		draft := x.Edit()
 		writes, err := e.editWithTemplates(ctx, x, draft, edit)
 		if err != nil {
@@ -43,7 +42,7 @@ func (e Editor) planSite(ctx context.Context, x *repository.Index, draft *reposi
 		return p, differences, err
 	}
 	if !c.Empty() {
-		p.repository = &command.ChangeRepository{Revision: x.Revision(private.Key{}), Change: c}
+		p.repository = &command.ChangeRepository{Revision: x.Revision(), Change: c}
 		if err := e.checkChange(ctx, x, c); err != nil {
 			return p, differences, err
 		}

@@ -5,7 +5,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -38,7 +37,7 @@ func (c *cachedScan[T]) get(ctx context.Context, r *task.Replica, scan func(cont
 	}
 	c.mu.Lock()
 	now := time.Now()
-	outdated := c.replica != r || c.stamp != at || r.Machine.Version(private.Key{}) < clusterversion.V3 && now.Sub(c.scanned) > unsteppedInterval
+	outdated := c.replica != r || c.stamp != at || r.Machine.Version() < clusterversion.V3 && now.Sub(c.scanned) > unsteppedInterval
 	if outdated && now.After(c.notBefore) {
 		c.replica, c.stamp, c.scanned, c.notBefore, c.done = r, at, now, now.Add(time.Hour), make(chan struct{})
 		go func() { c.store(scan(context.WithoutCancel(ctx), r)) }()

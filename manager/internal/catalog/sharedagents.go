@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/repository"
 )
 
@@ -20,7 +19,7 @@ func (e Editor) warnOfSharedAgents(ctx context.Context, p *plan) error {
 	if p.repository == nil || e.Agents == nil {
 		return nil
 	}
-	before := e.Replica.Machine.Index(private.Key{})
+	before := e.Replica.Machine.Index()
 	if !slices.ContainsFunc(p.repository.Change.Nodes, func(n futago.Node) bool { return getsHost(before, &n) }) {
 		return nil
 	}
@@ -29,7 +28,7 @@ func (e Editor) warnOfSharedAgents(ctx context.Context, p *plan) error {
 		return nil //nolint:nilerr // a new leader knows no agents yet, and the change is allowed anyway
 	}
 	floating, err := e.groupAddresses(ctx)
-	after := before.Updated(private.Key{}, p.repository.Change, 0, time.Time{})
+	after := before.Updated(p.repository.Change, 0, time.Time{})
 	named := map[futago.FacilityID]bool{}
 	for i := range agents {
 		for _, id := range agents[i].Facilities {
@@ -52,7 +51,7 @@ func getsHost(before *repository.Index, n *futago.Node) bool {
 }
 
 func (e Editor) groupAddresses(ctx context.Context) (list []netip.Addr, _ error) {
-	site, err := e.Replica.Store.GroupSite(ctx, private.Key{})
+	site, err := e.Replica.Store.GroupSite(ctx)
 	for i := range site.Groups {
 		for _, r := range site.Groups[i].Resources {
 			if r.Address != nil {

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/relayid"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/repository"
@@ -31,10 +30,10 @@ func (e Editor) warnOfSharedPasswords(ctx context.Context, p *plan) error {
 	if len(monitors) == 0 {
 		return nil
 	}
-	x := e.Replica.Machine.Index(private.Key{})
+	x := e.Replica.Machine.Index()
 	o := e.newOverlay(x, futago.RepositoryChange{})
 	if p.repository != nil {
-		x = x.Updated(private.Key{}, p.repository.Change, 0, time.Time{})
+		x = x.Updated(p.repository.Change, 0, time.Time{})
 	}
 	_ = o.add(p.batch, resource.Outcome{}, nil) // it only fails with the error that it is given
 	credentials, err := monitoring.Credentials.All(ctx, o)

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -23,7 +22,7 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 	for i, doc := range c.Set {
 		_ = json.Unmarshal(doc, &list[i]) // planning reports an invalid one
 	}
-	s, err := viewSite(ctx, e.Replica.Records(), e.Replica.Machine.Index(private.Key{}), e.version())
+	s, err := viewSite(ctx, e.Replica.Records(), e.Replica.Machine.Index(), e.version())
 	if err != nil {
 		return w, err
 	}
@@ -49,7 +48,7 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 
 // addDisplaced adds the templates' monitors that have given up their names to the plan of the write that took them.
 func (e Editor) addDisplaced(ctx context.Context, p *plan, w *templates.Writes) error {
-	o := e.newOverlay(e.Replica.Machine.Index(private.Key{}), futago.RepositoryChange{})
+	o := e.newOverlay(e.Replica.Machine.Index(), futago.RepositoryChange{})
 	if err := o.add(p.batch, resource.Outcome{}, nil); err != nil {
 		return err
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
@@ -63,7 +62,7 @@ func (e Editor) removedSubjects(ctx context.Context, p *plan) (map[resource.Targ
 	if p.repository == nil {
 		return removed, nil
 	}
-	x := e.Replica.Machine.Index(private.Key{})
+	x := e.Replica.Machine.Index()
 	facility := func(id futago.FacilityID) resource.Target {
 		return resource.Target{Class: resource.ClassFacility, Name: string(id)}
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/resource"
@@ -28,7 +27,7 @@ import (
 
 // running returns the checks that the stored monitors run, as the model writes them.
 func (o *owners) running() (list []string) {
-	x := o.Replica().Machine.Index(private.Key{})
+	x := o.Replica().Machine.Index()
 	for _, m := range o.monitors() {
 		for _, node := range x.Nodes(m.On) {
 			_, enabled := monitoring.NewPolicy(&m).ForNode(x, node)

@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 )
@@ -37,7 +36,7 @@ func (o *owners) setRoute(name, fields string) {
 }
 
 func (o *owners) members(scope futago.FacilityID) string {
-	return fmt.Sprint(o.Replica().Machine.Index(private.Key{}).Nodes(scope))
+	return fmt.Sprint(o.Replica().Machine.Index().Nodes(scope))
 }
 
 func (o *owners) intend(in templates.TemplateIntent) string {

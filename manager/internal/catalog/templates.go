@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
@@ -33,7 +32,7 @@ func (e Editor) UseTemplate(ctx context.Context, in templates.TemplateIntent) (o
 		}
 	}
 	err := e.edit(ctx, func(ctx context.Context, repeated bool) (plan, error) {
-		x := e.Replica.Machine.Index(private.Key{})
+		x := e.Replica.Machine.Index()
 		planned, err := e.planIntent(ctx, x, &in)
 		out = planned.Outcome()
 		if repeated { // only the reply is needed, and a dropped template has no plan
@@ -59,7 +58,7 @@ func (e Editor) planIntent(ctx context.Context, x *repository.Index, in *templat
 	if err != nil {
 		return none, err
 	}
-	request := in.Request(e.Replica.Machine.Version(private.Key{}) >= clusterversion.V5)
+	request := in.Request(e.Replica.Machine.Version() >= clusterversion.V5)
 	t, err := templates.FindFor(site.all, site.Site, in.Template, &request)
 	if err != nil {
 		return none, err
@@ -86,7 +85,7 @@ func (e Editor) editWithTemplates(ctx context.Context, x *repository.Index, draf
 		return s
 	})
 	survey := sync.OnceValue(func() templates.Survey { return templates.NewSurvey(site().all, site().Site) })
-	draft.Pin(private.Key{}, func(scope futago.FacilityID) bool { return survey().IsScope(scope) })
+	draft.Pin(func(scope futago.FacilityID) bool { return survey().IsScope(scope) })
 	if err := edit(draft); err != nil {
 		return none, err
 	}

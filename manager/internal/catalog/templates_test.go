@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
@@ -267,7 +266,7 @@ func TestPlanOfAnEmptyRepositoryHasAPrecondition(t *testing.T) {
 	o := newOwners(t)
 	web, err := templates.Find(templates.All(nil), "web-site")
 	o.Must(err)
-	empty := templates.Site{Index: o.Replica().Machine.Index(private.Key{})}
+	empty := templates.Site{Index: o.Replica().Machine.Index()}
 	for i, want := range []futago.Code{"", futago.CodeConflict} {
 		plan, err := web.Plan(empty, templates.Request{Names: []string{fmt.Sprint("s", i)}, Values: map[string]string{"url": "http://a.test/"}})
 		o.Must(err)

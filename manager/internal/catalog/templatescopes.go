@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 )
@@ -19,7 +18,7 @@ func (e Editor) usersOfScope(ctx context.Context, template futago.FacilityID) ([
 		return Of(e.Replica, e.Keys).Users(ctx, kinds.Scopes, string(scope))
 	}
 	ownerOf := func(l resource.Link) string { return e.ownerOf(ctx, l) }
-	return templates.ScopeUsers(e.Replica.Machine.Index(private.Key{}), template, linksTo, ownerOf)
+	return templates.ScopeUsers(e.Replica.Machine.Index(), template, linksTo, ownerOf)
 }
 
 // ownerOf returns the template of the object that has a link, or "". An unreadable one counts as the site's own.

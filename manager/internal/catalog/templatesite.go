@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
@@ -24,7 +23,7 @@ type templateSite struct {
 	library templates.Library
 }
 
-func (e Editor) version() clusterversion.Version { return e.Replica.Machine.Version(private.Key{}) }
+func (e Editor) version() clusterversion.Version { return e.Replica.Machine.Version() }
 
 // readSite reads the templates with their monitors and dependencies. Secrets are masked.
 func readSite(ctx context.Context, r record.Reader, x *repository.Index, v clusterversion.Version) (templateSite, error) {
@@ -94,7 +93,7 @@ func (o *Owners) Survey(ctx context.Context, r *task.Replica) (none templates.Su
 	if err != nil {
 		return none, err
 	}
-	x, version, last := r.Machine.Index(private.Key{}), r.Machine.Version(private.Key{}), o.last.Load()
+	x, version, last := r.Machine.Index(), r.Machine.Version(), o.last.Load()
 	if last != nil && last.index == x && last.step == b.Step && last.version == version {
 		return last.Survey, nil
 	}

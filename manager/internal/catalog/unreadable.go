@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -52,7 +51,7 @@ func FindUnreadable(ctx context.Context, r *task.Replica, keys resource.Keys) (l
 		switch k {
 		case kinds.Scopes:
 		case kinds.Nodes:
-			for _, n := range r.Machine.Index(private.Key{}).Members(futago.ScopeAll) {
+			for _, n := range r.Machine.Index().Members(futago.ScopeAll) {
 				if _, err := n.WithSecrets(func(_ string, s futago.Secret) (futago.Secret, error) {
 					_, err := keys.Open(s)
 					return s, err

@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -105,7 +104,7 @@ func (s *groupSim) Submit(_ context.Context, in alert.Input) error {
 
 func described(g futago.GroupStatus) *futago.GroupStatus {
 	g.On = slices.Clone(g.On)
-	groups.Describe(private.Key{}, &g)
+	groups.Describe(&g)
 	return &g
 }
 
@@ -117,8 +116,8 @@ func (s *groupSim) status() []futago.GroupStatus {
 	if s.Groups == nil {
 		return nil
 	}
-	g := futago.GroupStatus{Group: s.Groups[0], State: s.States[0], Problem: groups.Problems(s.World, s.now)["g"]}
-	g.ProblemFact = groups.ProblemFacts(private.Key{}, s.World, s.now)["g"]
+	g := futago.GroupStatus{Group: s.Groups[0], State: s.States[0], Problem: fact.Text(groups.ProblemFacts(s.World, s.now)["g"])}
+	g.ProblemFact = groups.ProblemFacts(s.World, s.now)["g"]
 	if s.legacy {
 		g.Problem, g.ProblemFact = fact.AsReleased(g.Problem, g.ProblemFact), nil
 	}
@@ -193,7 +192,7 @@ func (s *groupSim) pass(seconds int) {
 func (s *groupSim) commit(step *command.StepGroup) {
 	report := step.Facts[0]
 	if s.legacy {
-		command.DropFacts(private.Key{}, step)
+		command.DropFacts(step)
 		report = nil
 	}
 	old, next := s.States[0], step.State

@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
@@ -184,7 +183,7 @@ func (c *Coordinator) plan(p *pair, now time.Time) []groups.Step {
 	for _, h := range p.Hosts() {
 		fencer := c.fencerOf(h)
 		off := fencer != nil && fencer.Off()
-		p.world.SetHostFencing(private.Key{}, h, fencer != nil && c.fenceable[h], off)
+		p.world.SetHostFencing(h, fencer != nil && c.fenceable[h], off)
 	}
 	steps, next := groups.Plan(&p.world, now)
 	if len(steps) > 0 {
@@ -193,7 +192,7 @@ func (c *Coordinator) plan(p *pair, now time.Time) []groups.Step {
 	for _, h := range p.Hosts() {
 		fencer := c.fencerOf(h)
 		if fencer != nil {
-			fencer.GroupsWait(p.world.AwaitsFenceOf(private.Key{}, h, now))
+			fencer.GroupsWait(p.world.AwaitsFenceOf(h, now))
 		}
 	}
 	p.due = now.Add(c.opts.Lease)

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/selfcheck"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -28,7 +27,7 @@ func (c *Coordinator) observeManagers(ctx context.Context, replica *task.Replica
 	vote, left := c.opts.FenceVote()
 	c.mu.Lock()
 	c.managers.world.Answers = reachable
-	c.managers.world.SetFenceVote(private.Key{}, vote, left)
+	c.managers.world.SetFenceVote(vote, left)
 	c.managers.due = time.Time{}
 	c.mu.Unlock()
 	return c.readHosts(ctx, replica, &c.managers.conditions)
@@ -73,15 +72,15 @@ func (c *Coordinator) readHosts(ctx context.Context, replica *task.Replica, last
 	if c.opts.Quorum != nil {
 		quorum = c.opts.Quorum()
 	}
-	if quorum == groupdef.LastManager && replica.Machine.Version(private.Key{}) < clusterversion.V6 {
+	if quorum == groupdef.LastManager && replica.Machine.Version() < clusterversion.V6 {
 		quorum = groupdef.AnyTwo
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	last.update(c.env.Member, status, work, time.Now())
 	c.quorum = quorum
-	c.managers.world.SetQuorum(private.Key{}, quorum)
-	c.managers.world.SetHosts(private.Key{}, last.of, c.opts.MovesPerHour)
+	c.managers.world.SetQuorum(quorum)
+	c.managers.world.SetHosts(last.of, c.opts.MovesPerHour)
 	return nil
 }
 
@@ -114,7 +113,7 @@ func (c *Coordinator) observeNodes(p *pair, now time.Time) {
 		}
 	}
 	p.conditions.take(now, readings)
-	p.world.SetHosts(private.Key{}, p.conditions.of, c.opts.MovesPerHour)
+	p.world.SetHosts(p.conditions.of, c.opts.MovesPerHour)
 }
 
 // unshared returns a host's checks without those that have just failed on its peer, even once.

@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/manager/internal/task"
@@ -25,11 +24,11 @@ type stamp struct {
 
 // load reads the committed pairs, groups and states, unless they are those of the last call.
 func (c *Coordinator) load(ctx context.Context, replica *task.Replica, last *stamp, fencers *sync.WaitGroup) error {
-	now := stamp{replica.Machine.GroupsChanged(), replica.Machine.Version(private.Key{}), task.From(task.Nodes, c.devices).Revision(replica)}
+	now := stamp{replica.Machine.GroupsChanged(), replica.Machine.Version(), task.From(task.Nodes, c.devices).Revision(replica)}
 	if now == *last {
 		return nil
 	}
-	site, siteErr := replica.Store.GroupSite(ctx, private.Key{})
+	site, siteErr := replica.Store.GroupSite(ctx)
 	index, indexErr := replica.Repository(ctx)
 	devices, devicesErr := c.devices.Get(ctx, replica)
 	// The pools must be at least as new as the orders, or a service could start with a drained server.
@@ -44,7 +43,7 @@ func (c *Coordinator) load(ctx context.Context, replica *task.Replica, last *sta
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.managers.world.SetTakeover(private.Key{}, takeover)
+	c.managers.world.SetTakeover(takeover)
 	c.version = now.version
 	c.takePairs(site.Pairs)
 	for _, p := range c.all() {
@@ -83,12 +82,12 @@ func (c *Coordinator) takePairs(defined []groupdef.Pair) {
 // take gives a pair its part of the site, and has it planned.
 func (p *pair) take(site *groupdef.Site, version clusterversion.Version) {
 	w := &p.world
-	w.SetPair(private.Key{}, p.Pair)
-	w.AllowPromises(private.Key{}, version >= clusterversion.V5)
-	w.UseMirrorNotes(private.Key{}, version >= clusterversion.V6)
-	w.AllowOverlaps(private.Key{}, version >= clusterversion.V6)
-	w.AllowNodeExemptions(private.Key{}, version >= clusterversion.V7)
-	w.AllowChecked(private.Key{}, version >= clusterversion.V8)
+	w.SetPair(p.Pair)
+	w.AllowPromises(version >= clusterversion.V5)
+	w.UseMirrorNotes(version >= clusterversion.V6)
+	w.AllowOverlaps(version >= clusterversion.V6)
+	w.AllowNodeExemptions(version >= clusterversion.V7)
+	w.AllowChecked(version >= clusterversion.V8)
 	w.Groups, w.States, w.Hosts = nil, nil, nil
 	for i := range site.Groups {
 		g := &site.Groups[i]

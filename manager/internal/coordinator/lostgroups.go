@@ -7,7 +7,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/limits"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/manager/internal/task"
@@ -19,9 +18,9 @@ import (
 func (c *Coordinator) recordLostGroups(ctx context.Context, replica *task.Replica, p *pair, r *futago.GroupReport) error {
 	c.mu.Lock()
 	unknown, pairName := c.unknownGroups(p, r), p.Name
-	unconfirmed := p.world.Unconfirmed(private.Key{}, r.Host)
+	unconfirmed := p.world.Unconfirmed(r.Host)
 	c.mu.Unlock()
-	if unknown == nil || replica.Machine.Version(private.Key{}) < clusterversion.V6 {
+	if unknown == nil || replica.Machine.Version() < clusterversion.V6 {
 		return nil
 	}
 	gap, found, err := lost.Gaps.Get(ctx, replica.Records(), lost.Latest)

@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/limits"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -71,7 +70,7 @@ func (c *Coordinator) LostPairs() (list []*futago.Fact) {
 		list = append(list, c.strays[h].problem)
 	}
 	for _, p := range c.pairs {
-		problem := p.world.LostPeer(private.Key{})
+		problem := p.world.LostPeer()
 		if problem != nil {
 			list = append(list, problem)
 		}

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
@@ -42,10 +41,10 @@ func (s *pairSite) operate(w futago.GroupWord) {
 }
 
 func (s *pairSite) confirmOff(off futago.MemberID) {
-	site, err := s.Replica().Store.GroupSite(s.Context(), private.Key{})
+	site, err := s.Replica().Store.GroupSite(s.Context())
 	s.Must(err)
 	for _, h := range site.Hosts {
-		next, awaited := groups.ConfirmOff(private.Key{}, h, off)
+		next, awaited := groups.ConfirmOff(h, off)
 		if awaited {
 			s.Must(s.Propose(&command.StepGroupHost{State: next}))
 		}

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/fact/groupfact"
-	"github.com/futago/futago/internal/private"
 )
 
 const groupHost = "group-host"
@@ -48,7 +47,7 @@ func (n *node) health(lease time.Duration) nodeHealth {
 		h.faults = append(h.faults, n.refusal)
 	}
 	if n.state.LostPeer != "" {
-		h.faults = append(h.faults, n.pair.world.LostPeer(private.Key{}))
+		h.faults = append(h.faults, n.pair.world.LostPeer())
 	}
 	for _, check := range heard.Network {
 		if check.State == futago.CheckFailing {

@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/fencing"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -130,8 +129,8 @@ func (c *Coordinator) admit(ctx context.Context, replica *task.Replica, n *node,
 	served, _, unknown := c.opts.Served(a)
 	c.mu.Lock()
 	state := n.state
-	continues := n.pair.world.Continues(private.Key{}, in.Report)
-	refusal := n.pair.world.RefuseSuccessor(private.Key{}, in.Report, time.Now())
+	continues := n.pair.world.Continues(in.Report)
+	refusal := n.pair.world.RefuseSuccessor(in.Report, time.Now())
 	c.mu.Unlock()
 	predecessor, enrolled := replica.Machine.Agent(state.Agent)
 	switch {

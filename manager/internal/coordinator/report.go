@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -58,7 +57,7 @@ func (c *Coordinator) replan(p *pair) {
 
 // orders returns what a host is to do now. The caller holds mu.
 func (c *Coordinator) orders(p *pair, h futago.MemberID) (futago.GroupOrders, error) {
-	if p.world.Adopts(private.Key{}, h) {
+	if p.world.Adopts(h) {
 		return futago.GroupOrders{}, futago.Errorf(futago.CodeUnavailable, "the leader has yet to record the groups that host %s runs", h)
 	}
 	o := p.world.Orders(h)

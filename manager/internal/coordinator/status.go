@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -58,7 +57,7 @@ func (c *Coordinator) Status() (g Status) {
 		for _, h := range p.Hosts() {
 			c.describeHost(&g, &p.world, h)
 		}
-		maps.Copy(g.ProblemFacts, groups.ProblemFacts(private.Key{}, &p.world, time.Now()))
+		maps.Copy(g.ProblemFacts, groups.ProblemFacts(&p.world, time.Now()))
 	}
 	g.Problems = texts(g.ProblemFacts)
 	return g
@@ -67,7 +66,7 @@ func (c *Coordinator) Status() (g Status) {
 // describeHost adds one host to a status. The caller holds mu.
 func (c *Coordinator) describeHost(g *Status, w *groups.World, h futago.MemberID) {
 	g.Fates[h] = groups.IfLost(w, h, time.Now())
-	g.ExcludedFacts[h] = groups.Exclusions(private.Key{}, w, h, time.Now())
+	g.ExcludedFacts[h] = groups.Exclusions(w, h, time.Now())
 	g.Excluded[h] = texts(g.ExcludedFacts[h])
 	last, expected := w.Heard(h), w.Elected
 	exists := h == w.Leader || c.quorum != groupdef.OneManager
@@ -117,7 +116,7 @@ func texts(facts map[string]*futago.Fact) map[string]string {
 // List returns the defined groups, masked, with their states and what their hosts report.
 // It calls reports only if there is a group.
 func List(ctx context.Context, replica *task.Replica, reports func() Status) (list []futago.GroupStatus, _ error) {
-	site, err := replica.Store.GroupSite(ctx, private.Key{})
+	site, err := replica.Store.GroupSite(ctx)
 	if err != nil || len(site.Groups) == 0 {
 		return nil, err
 	}
@@ -162,7 +161,7 @@ func (s *Status) Fill(st *futago.GroupStatus) {
 			markSilent(st, h)
 		}
 	}
-	groups.Describe(private.Key{}, st)
+	groups.Describe(st)
 }
 
 // reportOf returns the index in On of a host's report of a group, or -1.

@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -95,7 +94,7 @@ func (r Runner) Run(ctx context.Context) {
 		alerts, err := replica.Alerts(ctx, r.Alerts, names...)
 		v := review{replica: replica, alerts: alerts}
 		for err == nil {
-			revised := replica.Machine.Revised(private.Key{})
+			revised := replica.Machine.Revised()
 			task.Sleep(ctx, task.Beat(time.Second))
 			v.now = r.Env.Now()
 			err = v.round(ctx)
@@ -157,7 +156,7 @@ func (v *review) storeNext(ctx context.Context, near []ending) error {
 		next = append(next, e.says)
 	}
 	stored, err := Next(ctx, v.replica.Records())
-	if err != nil || reflect.DeepEqual(next, stored) || v.replica.Machine.Version(private.Key{}) < clusterversion.V5 {
+	if err != nil || reflect.DeepEqual(next, stored) || v.replica.Machine.Version() < clusterversion.V5 {
 		return err
 	}
 	return upcoming.Put(&v.batch, upcomingName, next)

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/metric/timeseries"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/clock"
@@ -64,7 +63,7 @@ func (h *history) missing() (lost []error) {
 			lost = append(lost, fmt.Errorf("event %q", e))
 		}
 	}
-	source := timeseries.Source{DB: h.Replica().Metrics, Nodes: h.Replica().Machine.Index(private.Key{})}
+	source := timeseries.Source{DB: h.Replica().Metrics, Nodes: h.Replica().Machine.Index()}
 	if got, err := source.Instant(h.Context(), `last_over_time({monitor="customtrap"}[1h])`, time.Now()); err != nil || len(got) != h.samples {
 		lost = append(lost, fmt.Errorf("samples: %v of %d (%w)", got, h.samples, err))
 	}

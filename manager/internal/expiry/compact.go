@@ -6,7 +6,6 @@ import (
 	"math"
 	"time"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -23,7 +22,7 @@ const (
 // Compact compresses closed events and returns free pages to the file system, until ctx is
 // done. It leaves the database to apply for three quarters of the time.
 func Compact(ctx context.Context, env task.Env, r *task.Replica, lowSpace func() bool) {
-	history := r.Store.History(private.Key{})
+	history := r.Store.History()
 	var idleAt time.Time
 	var idleEvent uint64
 	for ctx.Err() == nil {

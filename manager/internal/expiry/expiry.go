@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/retention"
@@ -70,7 +69,7 @@ type worker struct {
 }
 
 func (e Enforcer) on(r *task.Replica) *worker {
-	return &worker{Enforcer: e, replica: r, history: r.Store.History(private.Key{}), stored: watchPolicy()}
+	return &worker{Enforcer: e, replica: r, history: r.Store.History(), stored: watchPolicy()}
 }
 
 // repeat calls work at an interval, when the policy changes, and when a jump of the clock is confirmed.

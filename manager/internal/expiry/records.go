@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/monitoring/report"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/retention"
 )
@@ -81,7 +80,7 @@ func excessOf[T any](ctx context.Context, w *worker, class record.Class[T], desc
 	if newest-oldest < uint64(keep) { //nolint:gosec // the policy is validated
 		return 0, nil
 	}
-	count, err := w.replica.Store.CountRecords(ctx, private.Key{}, string(class))
+	count, err := w.replica.Store.CountRecords(ctx, string(class))
 	return int(count - keep), err
 }
 

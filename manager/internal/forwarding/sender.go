@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring/destination"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/trap/community"
@@ -227,7 +226,7 @@ func (s *sender) sendSamples(ctx context.Context) (last uint64, more bool, err e
 }
 
 func (s *sender) sendEvents(ctx context.Context) (last uint64, more bool, err error) {
-	page, err := s.replica.Store.FollowPage(ctx, private.Key{}, s.cursor.Last)
+	page, err := s.replica.Store.FollowPage(ctx, s.cursor.Last)
 	if err != nil || len(page.Events) == 0 {
 		return s.cursor.Last, false, err
 	}

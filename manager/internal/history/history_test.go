@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/internal/resource/retention"
@@ -105,7 +104,7 @@ func TestRetentionBySize(t *testing.T) {
 	if size > 1<<20 || size < 3<<18 || backlog.Bytes < 1<<18 {
 		t.Errorf("%d bytes are stored, %d of them for the destination", size, backlog.Bytes)
 	}
-	history := r.Replica().Store.History(private.Key{})
+	history := r.Replica().Store.History()
 	used, err1 := history.Used(t.Context())
 	sizes, err2 := history.Sizes(t.Context())
 	r.Must(errors.Join(err1, err2))

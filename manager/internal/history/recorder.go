@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/internal/limits/share"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/manager/internal/task"
@@ -174,9 +173,9 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 	}
 	r.lost.resave()
 	a, err := newAppender(ctx, logOf(r.env, replica), r.counter)
-	a.lost, a.sources = &r.lost, func() bool { return replica.Machine.Version(private.Key{}) >= clusterversion.V4 }
+	a.lost, a.sources = &r.lost, func() bool { return replica.Machine.Version() >= clusterversion.V4 }
 	a.encode = func(list []timeseries.Sample) []byte {
-		if replica.Machine.Version(private.Key{}) < clusterversion.V7 {
+		if replica.Machine.Version() < clusterversion.V7 {
 			return timeseries.EncodeBatch(list)
 		}
 		return timeseries.CompressBatch(list)

@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/samples"
@@ -50,7 +49,7 @@ func newRig(tb testing.TB) *rig {
 
 // lead forgets everything that is in memory, like a failover.
 func (r *rig) lead() {
-	db := timeseries.NewDB(r.Replica().Store.Samples(private.Key{}), r.Records(), func(int) {})
+	db := timeseries.NewDB(r.Replica().Store.Samples(), r.Records(), func(int) {})
 	r.log = sampleLog{db, func(_ context.Context, e entry.WriteSamples) error {
 		if r.intercept != nil {
 			if err := r.intercept(e); err != nil {

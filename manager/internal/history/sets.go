@@ -17,7 +17,6 @@ import (
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/memlimit"
 )
@@ -31,7 +30,7 @@ const (
 
 // maxSetBytes bounds the queue of sets. It holds some minutes of scrapes of a million series,
 // which arrive while their series are created.
-func maxSetBytes() int64 { return min(160<<20, memlimit.Capacity(private.Key{})/8) }
+func maxSetBytes() int64 { return min(160<<20, memlimit.Capacity()/8) }
 
 func sizeOf(s *monitoring.SeriesSet) int64 { return int64(cap(s.Series)) + setOverhead }
 

@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest"
@@ -65,7 +64,7 @@ func changePlan(s *tasktest.Sim, op batch.PlanOperation) {
 	s.Must(err)
 	x, err := triggers.New(stored, nil)
 	s.Must(err)
-	step, _, err := x.Operate(private.Key{}, states[0], op, "test", time.Now())
+	step, _, err := x.Operate(states[0], op, "test", time.Now())
 	s.Must(err)
 	step.State.Step++
 	s.Must(s.Propose(&command.StepTrigger{State: step.State, Reports: step.Reports}))

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/ledger"
 )
@@ -44,7 +43,7 @@ func failedSubject(x *work.Record) alert.Subject { return ledger.FailedSubject(x
 // share decides, before a record's first alert, whether it can have alerts of its own.
 func (r *round) share(x *work.Record) {
 	if x.Alerts.Priority == "" && len(x.Alerts.Results) == 0 {
-		shared := r.replica.Machine.Version(private.Key{}) < clusterversion.V4
+		shared := r.replica.Machine.Version() < clusterversion.V4
 		x.Alerts = work.Alerts{Shared: shared, NotStarted: x.Alerts.NotStarted, StartOwner: x.Alerts.StartOwner}
 	}
 }
@@ -134,7 +133,7 @@ func (r *round) raise(ctx context.Context, s *session, x *work.Record, list []fa
 	}
 	said := fit(fact.All(few(facts)...), alert.MaxText)
 	x.Alerts.Failure, x.Alerts.FailureFact, x.Alerts.Session = fact.Text(said), nil, s.id
-	if r.replica.Machine.Version(private.Key{}) >= clusterversion.V4 {
+	if r.replica.Machine.Version() >= clusterversion.V4 {
 		x.Alerts.FailureFact = said
 	}
 	x.Alerts.Priority = string(jobPriority[worst])

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/raftfsm/command"
@@ -24,7 +23,7 @@ func (b *inbox) check(r futago.SessionRun) (refusal string) {
 	run, err := b.Replica().Store.Run(b.Context(), r.Run)
 	b.Must(err)
 	refusal = b.askLeader(r)
-	if err := b.watches.CheckFile(private.Key{}, r.Node, &run.Batch.Order); err != nil {
+	if err := b.watches.CheckFile(r.Node, &run.Batch.Order); err != nil {
 		refusal = err.Error()
 	}
 	if refusal != "" {

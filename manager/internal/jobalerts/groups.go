@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
@@ -30,7 +29,7 @@ type group struct {
 }
 
 // groups reports whether every manager knows that records share alerts.
-func (w *watch) groups() bool { return w.replica.Machine.Version(private.Key{}) >= clusterversion.V5 }
+func (w *watch) groups() bool { return w.replica.Machine.Version() >= clusterversion.V5 }
 
 // groupOf sums up the records of an alert. x has just changed, and speaks if it can.
 func (r *round) groupOf(s alert.Subject, x *work.Record) *group {

@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
@@ -39,7 +38,7 @@ type doubts struct {
 
 // keepsDoubt reports whether the records store what a lost history may have run.
 func (w *watch) keepsDoubt() bool {
-	return w.replica.Machine.Version(private.Key{}) >= clusterversion.V7
+	return w.replica.Machine.Version() >= clusterversion.V7
 }
 
 // weigh applies the lost histories to a record.

@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/ledger"
 )
@@ -65,7 +64,7 @@ func (r *round) obstacles(ctx context.Context) ([]obstacle, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := finder{round: r, agentless: r.Agentless(ctx, r.Env, r.replica.Machine.Index(private.Key{})), gone: map[futago.FacilityID]time.Time{}}
+	f := finder{round: r, agentless: r.Agentless(ctx, r.Env, r.replica.Machine.Index()), gone: map[futago.FacilityID]time.Time{}}
 	if f.restores, err = work.Restores.Scan(ctx, r.replica.Records(), record.Range{}); err != nil {
 		return nil, err
 	}

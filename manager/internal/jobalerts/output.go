@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/job/found"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/text/bytetext"
 	"github.com/futago/futago/internal/text/charset"
@@ -106,7 +105,7 @@ func (r *round) output(ctx context.Context, of *futago.SessionRun, more []string
 		return "", err
 	}
 	secrets = slices.Concat(secrets, more, credentialsIn(run.Result.Captured))
-	node, _ := r.replica.Machine.Index(private.Key{}).Node(run.Facility)
+	node, _ := r.replica.Machine.Index().Node(run.Facility)
 	for i, stream := range []futago.Output{run.Result.Stdout, run.Result.Stderr} {
 		masked := runoutput.NewMasker(secrets).Next(stream.Tail, true)
 		lines := tail(decoded(masked, &node))

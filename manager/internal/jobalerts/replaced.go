@@ -5,14 +5,13 @@ import (
 
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/ledger"
 )
 
 // noteReplaced marks the unfinished work whose file has been replaced, so that its alert advises no retry.
 func (r *round) noteReplaced(ctx context.Context) error {
-	if r.replica.Machine.Version(private.Key{}) < clusterversion.V6 {
+	if r.replica.Machine.Version() < clusterversion.V6 {
 		return nil
 	}
 	for _, x := range r.where(func(x *work.Record) bool { return x.IsArrival() && x.Unfinished() && !x.LacksFile() }) {

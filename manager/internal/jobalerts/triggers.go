@@ -17,7 +17,6 @@ import (
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/ledger"
@@ -169,7 +168,7 @@ func (r *round) checkTriggers(ctx context.Context) error {
 func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futago.TriggerState) error {
 	now := r.Env.Now().UTC()
 	m, known := r.jobs.misses[t.Name]
-	recordsStarts := r.replica.Machine.Version(private.Key{}) >= clusterversion.V4
+	recordsStarts := r.replica.Machine.Version() >= clusterversion.V4
 	obstacle, err := r.obstacle(ctx, t, now)
 	switch {
 	case err != nil, obstacle != nil && m.Blocked:
@@ -263,7 +262,7 @@ func (r *round) pruneBacklogs(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	nodes := r.replica.Machine.Index(private.Key{})
+	nodes := r.replica.Machine.Index()
 	backlogs, err := work.Backlogs.Scan(ctx, r.replica.Records(), record.Range{})
 	for _, b := range backlogs {
 		watched := slices.ContainsFunc(list, func(t watchedTrigger) bool {

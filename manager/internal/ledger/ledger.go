@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/runsecrets"
@@ -47,7 +46,7 @@ func ignoreNotFound(err error) error {
 // Identify returns the work of a new session, or of one from before cluster version 4.
 func (l Ledger) Identify(ctx context.Context, s *futago.JobSession) (*futago.JobWork, error) {
 	w, err := l.identify(ctx, s)
-	if w != nil && l.Machine.Version(private.Key{}) >= clusterversion.V6 {
+	if w != nil && l.Machine.Version() >= clusterversion.V6 {
 		w.LogNames = work.LogNames(&s.Unit)
 	}
 	return w, err
@@ -119,7 +118,7 @@ func (l Ledger) OweAll(ctx context.Context, r *work.Record) error {
 	u, err := l.Store.JobUnit(ctx, r.Unit)
 	u.ID = r.Unit
 	r.OweAll(&u)
-	if l.Machine.Version(private.Key{}) >= clusterversion.V5 {
+	if l.Machine.Version() >= clusterversion.V5 {
 		r.Exact = r.CountsItself(&u, false)
 	}
 	return ignoreNotFound(err)

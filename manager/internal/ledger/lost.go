@@ -7,7 +7,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/repository"
@@ -56,7 +55,7 @@ func (l Ledger) weigh(ctx context.Context, r *work.Record, lostAs []string, late
 		return err
 	}
 	outdated := func(o work.Outcome) bool { return !o.Lost.Equal(latest.Until) } // the latest loss may have repeated the job
-	e := work.Evidence{Unit: unit, Members: l.Machine.Index(private.Key{}).Members, Outcomes: slices.DeleteFunc(outcomes, outdated), Nested: map[futago.JobID]string{}}
+	e := work.Evidence{Unit: unit, Members: l.Machine.Index().Members, Outcomes: slices.DeleteFunc(outcomes, outdated), Nested: map[futago.JobID]string{}}
 	for _, j := range r.Left() {
 		def := batch.Find(&unit.Job, j.Job)
 		if !j.Lost || j.Nested != "" || def == nil || def.Start == nil {
@@ -135,7 +134,7 @@ func (l Ledger) weighFiles(ctx context.Context, r *work.Record, latest futago.Pe
 	if err != nil || t.File == nil || latest.Until.IsZero() {
 		return ignoreNotFound(err)
 	}
-	for _, node := range l.Machine.Index(private.Key{}).Nodes(t.File.On) {
+	for _, node := range l.Machine.Index().Nodes(t.File.On) {
 		for _, name := range append(l.accountsOfHosts(node), string(node)) {
 			told, _, err := work.Accounted.Get(ctx, l.Records(), name)
 			if err != nil || !told.Until.Equal(latest.Until) {
@@ -149,11 +148,11 @@ func (l Ledger) weighFiles(ctx context.Context, r *work.Record, latest futago.Pe
 
 // accountsOfHosts names the account of each host that a moving node may have had in the lost time.
 func (l Ledger) accountsOfHosts(id futago.FacilityID) (names []string) {
-	nodes := l.Machine.Index(private.Key{})
-	if node, _ := nodes.Node(id); len(node.HostNames) < 2 || l.Machine.Version(private.Key{}) < clusterversion.V8 {
+	nodes := l.Machine.Index()
+	if node, _ := nodes.Node(id); len(node.HostNames) < 2 || l.Machine.Version() < clusterversion.V8 {
 		return nil
 	}
-	l.Machine.FindAgent(private.Key{}, func(agent *futago.Agent) bool {
+	l.Machine.FindAgent(func(agent *futago.Agent) bool {
 		if MayHaveServed(nodes, agent, id) {
 			names = append(names, work.AccountOf(agent.ID))
 		}

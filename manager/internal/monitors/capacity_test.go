@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/gap"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
@@ -69,7 +68,7 @@ func (c *capacity) truths() []int {
 
 func (c *capacity) values(query string) (values []int) {
 	r := c.Leader().Replica
-	list, err := timeseries.Source{DB: r.Metrics, Nodes: r.Machine.Index(private.Key{})}.Instant(c.Context(), query, c.Now())
+	list, err := timeseries.Source{DB: r.Metrics, Nodes: r.Machine.Index()}.Instant(c.Context(), query, c.Now())
 	c.Must(err)
 	for _, e := range list {
 		values = append(values, int(e.Value))

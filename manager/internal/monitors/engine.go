@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/trap/mib"
@@ -127,7 +126,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 		return err
 	}
 	for nextSweep, nextRoutes, nextInventories := time.Now(), time.Now(), time.Now(); ; {
-		revised := replica.Machine.Revised(private.Key{})
+		revised := replica.Machine.Revised()
 		if e.views.outdated(e.config.Load(), replica) {
 			if err := e.reload(ctx, replica); err != nil {
 				return err

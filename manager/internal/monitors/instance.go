@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/charset"
 	"github.com/futago/futago/manager/internal/calls"
 	"github.com/futago/futago/memlimit"
@@ -19,7 +18,7 @@ import (
 
 // maxInFlight bounds sockets and memory. Targets that timed out last time get only half,
 // so that they cannot crowd out the others.
-func maxInFlight() int64 { return min(10_000, memlimit.Capacity(private.Key{})/4/checkBytes) }
+func maxInFlight() int64 { return min(10_000, memlimit.Capacity()/4/checkBytes) }
 
 // instance is one monitor on one node.
 type instance struct {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -32,12 +31,12 @@ func (e *Engine) noteInventory(n *futago.Node, reported *futago.Inventory) {
 // storesIdentity reports whether the cluster's version has all fields of an inventory.
 func (e *Engine) storesIdentity() bool {
 	replica, err := e.env.Replica()
-	return err != nil || replica.Machine.Version(private.Key{}) >= clusterversion.V4
+	return err != nil || replica.Machine.Version() >= clusterversion.V4
 }
 
 // storeInventories writes queued inventories into their nodes. After a failure, the next checks queue them again.
 func (e *Engine) storeInventories(ctx context.Context, replica *task.Replica) {
-	x := replica.Machine.Index(private.Key{})
+	x := replica.Machine.Index()
 	var change futago.RepositoryChange
 	e.mu.Lock()
 	for node, id := range e.identities {
@@ -57,7 +56,7 @@ func (e *Engine) storeInventories(ctx context.Context, replica *task.Replica) {
 		n, found := x.Node(id)
 		_, differs := monitoring.OtherDevice(n.Inventory, e.inventories[id], true) // the node may have changed since the check
 		inventory := monitoring.UpdatedInventory(n.Inventory, e.inventories[id])
-		if replica.Machine.Version(private.Key{}) < clusterversion.V4 {
+		if replica.Machine.Version() < clusterversion.V4 {
 			inventory = monitoring.WithoutIdentity(inventory)
 		}
 		if found && !differs && !sameInventory(n.Inventory, inventory) {
@@ -70,7 +69,7 @@ func (e *Engine) storeInventories(ctx context.Context, replica *task.Replica) {
 	if change.Empty() {
 		return
 	}
-	if err := e.env.Propose(ctx, replica, task.NewID(), &command.ChangeRepository{Revision: x.Revision(private.Key{}), Change: change}); err != nil {
+	if err := e.env.Propose(ctx, replica, task.NewID(), &command.ChangeRepository{Revision: x.Revision(), Change: change}); err != nil {
 		e.env.Log.Info("the inventory of nodes was not stored; their next checks repeat it", "nodes", len(change.Nodes), "err", err)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
@@ -29,7 +28,7 @@ func decodeUsed(value []byte) (m memory) {
 func (e *Engine) dividesAlerts() bool {
 	if !e.divides {
 		replica, err := e.env.Replica()
-		e.divides = err == nil && replica.Machine.Version(private.Key{}) >= clusterversion.V7
+		e.divides = err == nil && replica.Machine.Version() >= clusterversion.V7
 	}
 	return e.divides
 }

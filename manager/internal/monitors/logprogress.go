@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
@@ -145,7 +144,7 @@ func (e *Engine) ClaimLog(ctx context.Context, a futago.Agent, claim monitoring.
 		return p, err
 	}
 	name := nameLog(target{claim.Monitor, claim.Node}, claim.Log)
-	if !c.readsLog(name) || replica.Machine.Version(private.Key{}) < clusterversion.V5 {
+	if !c.readsLog(name) || replica.Machine.Version() < clusterversion.V5 {
 		return p, nil
 	}
 	logs := e.newHeldLogs(a)

@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
@@ -69,7 +68,7 @@ func (e *Engine) remember(in *instance) {
 	if in.policy.Scrape != nil {
 		m.Scrapes = in.sources
 	}
-	if replica.Machine.Version(private.Key{}) < clusterversion.V5 {
+	if replica.Machine.Version() < clusterversion.V5 {
 		m = m.belowV5()
 	}
 	e.storeMemory(in, m)

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/outage"
 	"github.com/futago/futago/internal/replica/record"
@@ -105,7 +104,7 @@ func (w *Watch) Missed() time.Duration {
 		return unknown
 	}
 	replica, err := w.env.Replica()
-	if err != nil || replica.Machine.Version(private.Key{}) < clusterversion.V5 {
+	if err != nil || replica.Machine.Version() < clusterversion.V5 {
 		return unknown
 	}
 	_, pauses := w.tick()
@@ -115,7 +114,7 @@ func (w *Watch) Missed() time.Duration {
 	}
 	applied := replica.Machine.Applied() // read first: the term's first entry may be applied at any moment
 	began := w.env.Now().Add(-time.Since(w.began))
-	leaderless, recorded := replica.Machine.GapBefore(private.Key{}, w.term)
+	leaderless, recorded := replica.Machine.GapBefore(w.term)
 	if !recorded {
 		leaderless = futago.Period{From: time.Unix(0, applied.LogTime), Until: began}
 	}
@@ -146,7 +145,7 @@ func (w *Watch) Record(ctx context.Context) {
 }
 
 func (w *Watch) store(ctx context.Context, replica *task.Replica) error {
-	if replica.Machine.Version(private.Key{}) < clusterversion.V6 {
+	if replica.Machine.Version() < clusterversion.V6 {
 		return nil
 	}
 	log := w.env.RecordLog(replica)

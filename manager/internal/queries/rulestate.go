@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/gap"
 	"github.com/futago/futago/internal/monitoring/promalert"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
@@ -52,7 +51,7 @@ func (s *ruleState) update(ctx context.Context, found []promalert.Firing, now ti
 	r := s.active.Update(s.Query, found, now, s.Policy.Interval())
 	waits := s.active.Waits(offset)
 	s.carry(waits)
-	if !maps.Equal(waits, s.stored) && replica.Machine.Version(private.Key{}) >= clusterversion.V4 {
+	if !maps.Equal(waits, s.stored) && replica.Machine.Version() >= clusterversion.V4 {
 		s.store(waits)
 	}
 	return r

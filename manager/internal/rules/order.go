@@ -9,7 +9,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/store"
 )
@@ -41,7 +40,7 @@ func (s *skew) observe(current time.Duration, known bool) time.Duration {
 
 // prepareState gives the state what it needs to order the events of one step.
 func (x *run) prepareState(ctx context.Context) error {
-	x.state.Version = x.replica.Machine.Version(private.Key{})
+	x.state.Version = x.replica.Machine.Version()
 	x.state.Skew = x.skew.observe(x.Env.Clock.Skew())
 	x.state.Receipts = func(event uint64) (arrivals eventrule.Arrivals, found bool) {
 		err := x.replica.Store.Heads(ctx, event, 1, func(row *store.EventRow) error {

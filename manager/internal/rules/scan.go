@@ -9,7 +9,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/store"
 )
@@ -109,7 +108,7 @@ func (x *run) skipToTraps(ctx context.Context, n news) error {
 	if x.cursor.Event+1 >= n.next {
 		return nil
 	}
-	next, err := x.replica.Store.SkipToKind(ctx, private.Key{}, futago.KindSNMPTrap, x.cursor.Event+1, n.next-1)
+	next, err := x.replica.Store.SkipToKind(ctx, futago.KindSNMPTrap, x.cursor.Event+1, n.next-1)
 	if err == nil {
 		x.cursor.Event = next - 1
 	}
@@ -142,7 +141,7 @@ func (x *run) scanNew(ctx context.Context, last uint64) error {
 	}
 	var matches []match
 	start, held := time.Now(), 0
-	err := x.replica.Store.Follow(ctx, private.Key{}, x.cursor.Event+1, int(last-x.cursor.Event), func(row *store.EventRow, t *futago.Trap) error {
+	err := x.replica.Store.Follow(ctx, x.cursor.Event+1, int(last-x.cursor.Event), func(row *store.EventRow, t *futago.Trap) error {
 		if row.ID > last || row.Reason == futago.ReasonReplayed {
 			return nil
 		}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/trap/discard"
 	"github.com/futago/futago/internal/trap/trapblock"
@@ -49,7 +48,7 @@ func NewSieve(env task.Env, replica *task.Replica) *Sieve {
 
 // Apply replaces the bodies that a rule discards with one for each such rule. The copies keep their numbers.
 func (s *Sieve) Apply(ctx context.Context, b *command.TrapBatch) {
-	if len(b.Copies) == 0 || s.replica.Machine.Version(private.Key{}) < discard.Since {
+	if len(b.Copies) == 0 || s.replica.Machine.Version() < discard.Since {
 		return
 	}
 	var rules []string
@@ -89,7 +88,7 @@ func (s *Sieve) decide(ctx context.Context, b *command.TrapBatch) ([]string, err
 			continue
 		}
 		tried[c.Body] = true
-		if t, err := command.BorrowTrap(private.Key{}, b.Bodies[c.Body].Trap, &fields); err == nil {
+		if t, err := command.BorrowTrap(b.Bodies[c.Body].Trap, &fields); err == nil {
 			rules[c.Body] = s.rules.Discards(&t, time.Unix(0, c.At))
 		}
 	}

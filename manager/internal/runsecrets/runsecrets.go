@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/site/kinds"
@@ -81,7 +80,7 @@ func (f Finder) Values(ctx context.Context, run *futago.Run) ([]string, error) {
 	holders := []any{run.Batch.Order}
 	id := run.Batch.Order.Session
 	for depth := 0; id != "" && depth <= futago.MaxJobDepth; depth++ {
-		start, exists, err := f.Store.SessionStart(ctx, private.Key{}, id)
+		start, exists, err := f.Store.SessionStart(ctx, id)
 		if err != nil {
 			return nil, err
 		}
@@ -90,7 +89,7 @@ func (f Finder) Values(ctx context.Context, run *futago.Run) ([]string, error) {
 		}
 		holders = append(holders, start)
 		for _, job := range finders(&start.Unit) {
-			found, err := f.Store.FoundValues(ctx, private.Key{}, id, job, run.Facility, maxFinders)
+			found, err := f.Store.FoundValues(ctx, id, job, run.Facility, maxFinders)
 			if err != nil {
 				return nil, err
 			}

@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/manager/internal/task"
@@ -109,7 +108,7 @@ func (s session) reportNew(ctx context.Context, scan, previous *discovery.Scan) 
 		seen[discovery.Target{Address: h.Address, Via: h.Via}] = true
 	}
 	var names []string
-	for _, h := range discovery.Unknown(s.replica.Machine.Index(private.Key{}), hosts) {
+	for _, h := range discovery.Unknown(s.replica.Machine.Index(), hosts) {
 		if !seen[discovery.Target{Address: h.Address, Via: h.Via}] {
 			names = append(names, strings.TrimSpace(h.Address.String()+" "+monitoring.Clip(h.Name, 64)))
 		}

@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/manager/internal/ledger"
@@ -21,7 +20,7 @@ import (
 
 // keepsResults reports whether a session can name its work, and begin with the results of others.
 func keepsResults(replica *task.Replica) bool {
-	return replica.Machine.Version(private.Key{}) >= clusterversion.V4
+	return replica.Machine.Version() >= clusterversion.V4
 }
 
 // storable leaves out the work of a new session if the log cannot have it yet. It is derived again when it is read.
@@ -32,7 +31,7 @@ func storable(replica *task.Replica, js *futago.JobSession) *futago.JobSession {
 	return js
 }
 
-func members(replica *task.Replica) work.Members { return replica.Machine.Index(private.Key{}).Members }
+func members(replica *task.Replica) work.Members { return replica.Machine.Index().Members }
 
 // nextAttempt prepares a session with a record's inputs, and with the definition of an earlier one if that is not nil.
 func (s *Scheduler) nextAttempt(ctx context.Context, r Request, of *work.Record, like *batch.Session) (futago.JobSession, error) {

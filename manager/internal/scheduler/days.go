@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/triggers"
 )
@@ -103,7 +102,7 @@ func at(day, clock time.Time, in *time.Location) time.Time {
 // due returns a schedule's time on a day, and whether it is due then 0, 1 or more times.
 // The day is session.day if the jobs use that, and otherwise trigger.date.
 func (p *makeUp) due(x *triggers.Trigger, day time.Time) (due time.Time, count int) {
-	own := x.Zone(private.Key{})
+	own := x.Zone()
 	in := own
 	if p.usesDay {
 		in = p.home

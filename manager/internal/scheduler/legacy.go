@@ -6,7 +6,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -14,7 +13,7 @@ import (
 // withOldPreconditions checks the preconditions of a start below cluster version 6, where apply
 // cannot, and returns the operation without them.
 func withOldPreconditions(replica *task.Replica, s *batch.Session, op futago.JobOperation) (futago.JobOperation, error) {
-	if replica.Machine.Version(private.Key{}) >= clusterversion.V6 {
+	if replica.Machine.Version() >= clusterversion.V6 {
 		return op, nil
 	}
 	failed := slices.ContainsFunc(s.Runs, func(r futago.SessionRun) bool { return s.Job(r.Job).Status == futago.JobAbnormal })

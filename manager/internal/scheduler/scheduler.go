@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/jobtext"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/jobs"
@@ -201,7 +200,7 @@ func (s *Scheduler) prepare(ctx context.Context, replica *task.Replica, id comma
 		return js, err
 	}
 	js.Day = cmp.Or(day, js.Day)
-	if s.env.Memory != nil && replica.Machine.Version(private.Key{}) >= clusterversion.V4 {
+	if s.env.Memory != nil && replica.Machine.Version() >= clusterversion.V4 {
 		js.RunLimit = runLimit(s.env.Memory(), countRuns(nodes, &u.Job, start.Job))
 	}
 	var parent store.Session
@@ -215,7 +214,7 @@ func (s *Scheduler) prepare(ctx context.Context, replica *task.Replica, id comma
 		}
 	}
 	js.Work, err = ledger.Ledger{Replica: replica}.Identify(ctx, &js) // before the dates replace their variables
-	if err != nil || replica.Machine.Version(private.Key{}) < clusterversion.V2 {
+	if err != nil || replica.Machine.Version() < clusterversion.V2 {
 		return js, err
 	}
 	inheritFile(&parent, &js)

@@ -17,7 +17,6 @@ import (
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/monitoring/gap"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/samples"
@@ -185,7 +184,7 @@ func (w *Watch) Run(ctx context.Context) {
 		if err := w.load(ctx, r); err != nil {
 			return err
 		}
-		if r.Machine.Version(private.Key{}) >= clusterversion.V5 {
+		if r.Machine.Version() >= clusterversion.V5 {
 			if err := w.review(ctx, r); err != nil {
 				return err
 			}
@@ -255,7 +254,7 @@ func (w *Watch) review(ctx context.Context, r *task.Replica) (err error) {
 			return err
 		}
 	}
-	b, err := w.changes(alerts, r.Machine.Version(private.Key{}))
+	b, err := w.changes(alerts, r.Machine.Version())
 	if err != nil {
 		return err
 	}

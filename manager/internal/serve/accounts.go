@@ -7,7 +7,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/access/sso"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -26,7 +25,7 @@ func (s Accounts) SingleSignOn() (sso.Service, error) {
 	}
 	return sso.Service{
 		Records: replica.Records(), Keys: s.Keys, Now: s.Env.Now,
-		Version: func() clusterversion.Version { return replica.Machine.Version(private.Key{}) },
+		Version: func() clusterversion.Version { return replica.Machine.Version() },
 		Write: func(ctx context.Context, fill func(*record.Batch) error) error {
 			return s.WriteRecords(ctx, subject.Actor{Name: string(s.Env.Member), Proposal: task.NewID(), Local: true}, sso.Sequence, fill)
 		},
@@ -53,7 +52,7 @@ const noteTimeout = time.Second
 // note commits what fill adds, if anything. It gives up soon, because a later request notes the same.
 func (s Accounts) note(ctx context.Context, sequence string, fill func(record.Reader, *record.Batch) error) {
 	replica, err := s.Env.Replica()
-	if err != nil || replica.Machine.Version(private.Key{}) < clusterversion.V5 {
+	if err != nil || replica.Machine.Version() < clusterversion.V5 {
 		return
 	}
 	var news record.Batch

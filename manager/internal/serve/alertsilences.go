@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/subject"
@@ -24,7 +23,7 @@ func silenceAlerts(ctx context.Context, s Alerts, a subject.Actor, req *alert.Re
 			list = append(list, alert.Silence{
 				Name: fmt.Sprint(alert.OwnSilence, t.ID), Comment: req.Comment, Subject: &t.Subject, Until: req.At.Add(req.For.D()),
 				Selector:  alert.Selector{Priorities: t.SilencedPriorities()},
-				Temporary: replica.Machine.Version(private.Key{}) >= clusterversion.V6,
+				Temporary: replica.Machine.Version() >= clusterversion.V6,
 			})
 		}
 		return list, nil

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/fleet"
@@ -40,7 +39,7 @@ func (s Agents) StoreToken(ctx context.Context, t futago.AgentToken) (string, er
 	if err != nil {
 		return "", err
 	}
-	if replica.Machine.Version(private.Key{}) < clusterversion.V3 && t.ExpiresAt.Sub(s.Env.Now()) <= maxIrrevocable {
+	if replica.Machine.Version() < clusterversion.V3 && t.ExpiresAt.Sub(s.Env.Now()) <= maxIrrevocable {
 		return rand.Text(), nil
 	}
 	if err := s.RequireVersion(ctx, clusterversion.V3); err != nil {
@@ -85,7 +84,7 @@ func (s Agents) RevokeEnrolmentToken(ctx context.Context, a subject.Actor, id st
 	if err != nil {
 		return err
 	}
-	if repeated, err := replica.Store.Remembered(ctx, private.Key{}, a.Proposal); repeated || err != nil {
+	if repeated, err := replica.Store.Remembered(ctx, a.Proposal); repeated || err != nil {
 		return err
 	}
 	return s.WriteRecords(ctx, a, tokenSequence, func(b *record.Batch) error {

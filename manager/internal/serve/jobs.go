@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/warning"
@@ -84,7 +83,7 @@ func (s Jobs) ChangePlannedRun(ctx context.Context, a subject.Actor, name string
 	if err != nil {
 		return run, err
 	}
-	step, run, err := x.Operate(private.Key{}, TriggerState(states, name), op, a.Name, s.Env.Now())
+	step, run, err := x.Operate(TriggerState(states, name), op, a.Name, s.Env.Now())
 	if err == nil && (op.Verb == "restore" || op.Verb == "move") {
 		err = scheduler.CheckRevived(ctx, replica, u, &t, cmp.Or(run.Due, run.At))
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/catalog"
@@ -63,7 +62,7 @@ func (s Monitors) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]moni
 
 func (s Monitors) RecordsUses() bool {
 	replica, err := s.Env.Replica()
-	return err == nil && replica.Machine.Version(private.Key{}) >= clusterversion.V5
+	return err == nil && replica.Machine.Version() >= clusterversion.V5
 }
 
 func (s Monitors) WalkSNMP(ctx context.Context, q device.WalkRequest) (device.WalkPage, error) {

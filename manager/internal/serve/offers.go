@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/subject"
@@ -40,7 +39,7 @@ func (s Monitors) FoundOn(ctx context.Context, node futago.FacilityID) (monitori
 	if err != nil {
 		return monitoring.Found{}, err
 	}
-	if replica.Machine.Version(private.Key{}) < clusterversion.V7 { // no offer could be accepted, and the leader may not know the query
+	if replica.Machine.Version() < clusterversion.V7 { // no offer could be accepted, and the leader may not know the query
 		return monitoring.Found{}, inputfact.CannotSurvey.Error(futago.CodeConflict, node)
 	}
 	return foundQuery.Ask(ctx, s.Host, url.Values{"node": {string(node)}}, s.answerFound)
@@ -62,7 +61,7 @@ func (s Monitors) DismissOffer(ctx context.Context, a subject.Actor, d discovery
 		return err
 	}
 	return s.WriteRecords(ctx, a, discovery.Sequence, func(b *record.Batch) error {
-		return dismiss(ctx, replica.Records(), replica.Machine.Index(private.Key{}), b, d)
+		return dismiss(ctx, replica.Records(), replica.Machine.Index(), b, d)
 	})
 }
 

@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/promalert"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/manager/internal/leader"
@@ -32,10 +31,10 @@ func (s Monitors) PrometheusReceiver() (promalert.Receiver, error) {
 		return nil, err
 	case l == nil:
 		return nil, s.notLeading()
-	case replica.Machine.Version(private.Key{}) < clusterversion.V3:
+	case replica.Machine.Version() < clusterversion.V3:
 		return nil, futago.Errorf(futago.CodeUnavailable, "remote write and Alertmanager's API need cluster version 3").WithAction("finish the upgrade; see futago status")
 	}
-	return prometheusReceiver{l, env, replica.Machine.Index(private.Key{})}, nil
+	return prometheusReceiver{l, env, replica.Machine.Index()}, nil
 }
 
 func (p prometheusReceiver) Write(ctx context.Context, sender string, series exposition.Packed) error {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/subject"
@@ -39,10 +38,10 @@ func (s Alerts) UploadMIBs(ctx context.Context, a subject.Actor, files []mib.Fil
 	}
 	change := resource.Change{DryRun: dryRun, Set: make([]json.RawMessage, len(modules))}
 	for i, m := range modules {
-		if replica.Machine.Version(private.Key{}) < clusterversion.V7 {
+		if replica.Machine.Version() < clusterversion.V7 {
 			m.DropFormats()
 		}
-		if replica.Machine.Version(private.Key{}) < clusterversion.V8 {
+		if replica.Machine.Version() < clusterversion.V8 {
 			m.DropAccess()
 		}
 		if change.Set[i], err = json.Marshal(m); err != nil {
@@ -84,7 +83,7 @@ func (s Alerts) LargestSenders(ctx context.Context, q volume.Query) (largest vol
 	now := s.Env.Now().UTC()
 	largest.Hour.From, largest.Day.From = now.Add(-time.Hour), now.Add(-24*time.Hour)
 	for _, period := range []*volume.SenderPeriod{&largest.Hour, &largest.Day} {
-		counts, complete, err := replica.Search.CountOrigins(ctx, private.Key{}, period.From)
+		counts, complete, err := replica.Search.CountOrigins(ctx, period.From)
 		if err != nil {
 			return largest, err
 		}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/guest"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
@@ -99,7 +98,7 @@ func (s *Host) notLeading() error { return cmp.Or[error](s.Leads(), agents.ErrNo
 // RequireVersion fails, naming the manager to upgrade, unless the cluster can have a version.
 func (s *Host) RequireVersion(ctx context.Context, v clusterversion.Version) error {
 	replica, err := s.Env.Replica()
-	if err != nil || replica.Machine.Version(private.Key{}) >= v {
+	if err != nil || replica.Machine.Version() >= v {
 		return err
 	}
 	return s.Env.Propose(ctx, replica, task.NewID(), command.Of(entry.RaiseVersion{To: v}))

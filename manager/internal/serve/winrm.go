@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/internal/run/winrm"
@@ -79,7 +78,7 @@ func (s Agents) claimCall(ctx context.Context, a subject.Actor, call winrm.Call)
 	if err := replica.Raft.VerifyRead(ctx); err != nil {
 		return err
 	}
-	if repeated, err := replica.Store.Remembered(ctx, private.Key{}, a.Proposal); err != nil || repeated {
+	if repeated, err := replica.Store.Remembered(ctx, a.Proposal); err != nil || repeated {
 		return cmp.Or[error](err, futago.Errorf(futago.CodeConflict, "this request was already accepted, and its result is not stored").WithAction("check the host before you retry"))
 	}
 	return s.WriteRecords(ctx, a, record.Configuration, func(b *record.Batch) error {

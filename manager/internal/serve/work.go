@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/manager/internal/filecheck"
@@ -73,7 +72,7 @@ func (s Jobs) SessionOutcomes(ctx context.Context, p futago.Period, unit futago.
 	if err != nil {
 		return err
 	}
-	return replica.Store.SessionOutcomes(ctx, private.Key{}, p, unit, visit)
+	return replica.Store.SessionOutcomes(ctx, p, unit, visit)
 }
 
 // LastExpired returns the newest expired session of a unit.

@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring/report"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/manager/internal/task/tasktest"
@@ -67,7 +66,7 @@ func (w *site) checkPast(day time.Time, on futago.FacilityID) {
 	services := w.Services()
 	horizons, err := services.Objects.Horizons(w.Context())
 	w.Must(err)
-	source := timeline.Source{Nodes: w.Replica().Machine.Index(private.Key{}), Now: w.Now(), Alerts: services.Alerts.Alerts, Horizons: horizons}
+	source := timeline.Source{Nodes: w.Replica().Machine.Index(), Now: w.Now(), Alerts: services.Alerts.Alerts, Horizons: horizons}
 	q := timeline.Query{From: day.Format(time.RFC3339), To: day.Add(time.Hour).Format(time.RFC3339), Kinds: []timeline.Kind{timeline.Alert}}
 	kept := time.Since(day) < keptDays*retention.Day
 	if kept {

@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/outages"
 	"github.com/futago/futago/manager/internal/task"
@@ -81,7 +80,7 @@ func (a *Accounts) Run(ctx context.Context) {
 }
 
 func keepsEvidence(r *task.Replica) bool {
-	return r.Machine.Version(private.Key{}) >= clusterversion.V7
+	return r.Machine.Version() >= clusterversion.V7
 }
 
 func (a *Accounts) round(ctx context.Context, r *task.Replica) error {

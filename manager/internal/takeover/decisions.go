@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/lost"
@@ -35,7 +34,7 @@ func Record(ctx context.Context, env task.Env, t groupdef.Takeover) {
 		t.At = env.Now().UTC()
 	}
 	env.Loop(ctx, "forced takeover", func(ctx context.Context, r *task.Replica) (err error) {
-		if r.Machine.Version(private.Key{}) >= clusterversion.V6 {
+		if r.Machine.Version() >= clusterversion.V6 {
 			err = env.Propose(ctx, r, task.NewID(), command.Of(entry.LoseHistory{Takeover: t.ID, At: t.At}))
 		}
 		if err == nil {

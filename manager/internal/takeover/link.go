@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -59,7 +58,7 @@ func Present(ctx context.Context, d *link.Dialer, leader futago.MemberID, other 
 	if err != nil {
 		return nil, err
 	}
-	a, err := link.Post[answer](ctx, private.Key{}, d, leader, Path, body)
+	a, err := link.Post[answer](ctx, d, leader, Path, body)
 	if err != nil {
 		return nil, err
 	}

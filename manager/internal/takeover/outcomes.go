@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/evidence"
 	"github.com/futago/futago/internal/run/runoutput"
@@ -32,7 +31,7 @@ func (a *Accounts) Take(ctx context.Context, agent futago.Agent, in *evidence.Ac
 		return err
 	}
 	isOwn := func(node futago.FacilityID) bool {
-		return slices.Contains(current, node) || slices.Contains(former, node) || ledger.MayHaveServed(r.Machine.Index(private.Key{}), &agent, node)
+		return slices.Contains(current, node) || slices.Contains(former, node) || ledger.MayHaveServed(r.Machine.Index(), &agent, node)
 	}
 	ahead := a.env.Now().Sub(in.Now)
 	files := slices.DeleteFunc(slices.Clone(in.Files), func(f evidence.File) bool { return !isOwn(f.Facility) })

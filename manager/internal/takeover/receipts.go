@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -161,7 +160,7 @@ func (a *Accounts) recordRevert(ctx context.Context, r *task.Replica, gap futago
 	if err != nil {
 		return err
 	}
-	units := slices.DeleteFunc(unitsOn(all, nodes, r.Machine.Index(private.Key{})), func(id futago.JobID) bool { return !revert.Units[id].IsZero() })
+	units := slices.DeleteFunc(unitsOn(all, nodes, r.Machine.Index()), func(id futago.JobID) bool { return !revert.Units[id].IsZero() })
 	if recorded && len(units) == 0 {
 		return nil
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/manager/internal/clock"
 )
@@ -45,5 +44,5 @@ func (e Env) StoreClock(ctx context.Context) {
 }
 
 func (r *Replica) writesRecords() bool {
-	return r.Machine.Version(private.Key{}) >= (entry.WriteRecords{}).MinVersion()
+	return r.Machine.Version() >= (entry.WriteRecords{}).MinVersion()
 }

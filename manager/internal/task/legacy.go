@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
@@ -28,7 +27,7 @@ func sharedCursor(ctx context.Context, r *Replica) (event uint64, found bool, _ 
 }
 
 func earlierReleaseMayLead(r *Replica) bool {
-	return r.Machine.Version(private.Key{}) < clusterversion.V4
+	return r.Machine.Version() < clusterversion.V4
 }
 
 // SharedPosition returns the event that an earlier release must continue after, or 0 if none can lead.

@@ -3,8 +3,6 @@ package task
 import (
 	"context"
 	"time"
-
-	"github.com/futago/futago/internal/private"
 )
 
 const (
@@ -35,7 +33,7 @@ func (p *Poller) Wait(ctx context.Context, r *Replica) bool {
 			Sleep(ctx, rest)
 		}
 	}
-	p.revised, p.woke = r.Machine.Revised(private.Key{}), time.Now()
+	p.revised, p.woke = r.Machine.Revised(), time.Now()
 	select {
 	case <-r.Closed:
 		return false

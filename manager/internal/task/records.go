@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/retention"
@@ -13,7 +12,7 @@ import (
 )
 
 // Records reads the replica's documents.
-func (r *Replica) Records() record.Reader { return r.Store.Records(private.Key{}) }
+func (r *Replica) Records() record.Reader { return r.Store.Records() }
 
 // AwaitRecords waits until the cluster version allows writing documents. It returns false
 // if ctx is done or the replica closes first.

@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/metric/timeseries"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/clock"
 	"github.com/futago/futago/manager/internal/safemode"
@@ -63,7 +62,7 @@ type Replica struct {
 
 // NewAlertIndex returns a value for Archive.
 func (r *Replica) NewAlertIndex() *alert.ArchiveIndex {
-	return &alert.ArchiveIndex{LiveRevision: func() uint64 { return r.Machine.Revision(private.Key{}, string(alert.Live)) }}
+	return &alert.ArchiveIndex{LiveRevision: func() uint64 { return r.Machine.Revision(string(alert.Live)) }}
 }
 
 // Env is a task's view of the manager that runs it.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -51,7 +50,7 @@ func From(sources ...Source) (all Sources) {
 // Revision changes with any of the sources, and with safe mode, a snapshot restore or another replica.
 // It costs no query. Take it before reading, so that no change is missed.
 func (s Sources) Revision(r *Replica) Revision {
-	return Revision{r, r.Machine.Revision(private.Key{}, s...) + r.Guard.Generation()}
+	return Revision{r, r.Machine.Revision(s...) + r.Guard.Generation()}
 }
 
 // View caches a value that is made from replicated state. It is safe for concurrent use,

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/ledger"
@@ -45,7 +44,7 @@ type arrivals struct {
 }
 
 func (r *Runner) recordsArrivals() bool {
-	return r.replica.Machine.Version(private.Key{}) >= clusterversion.V6
+	return r.replica.Machine.Version() >= clusterversion.V6
 }
 
 // loadArrivals reads the queues. The caller holds mu.
@@ -72,7 +71,7 @@ func (r *Runner) recordArrival(ctx context.Context, f foundFile) (err error) {
 	switch {
 	case f.replaced:
 		miss.Obstacle = owed.Replaced.New()
-	case !a.Disabled && a.TooLate(private.Key{}, f.Age.D()):
+	case !a.Disabled && a.TooLate(f.Age.D()):
 		miss.Obstacle = owed.TooLate.New()
 	}
 	start := futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(values)}
@@ -212,7 +211,7 @@ func (r *Runner) takeTurn(ctx context.Context, a *activeTrigger, x work.Record) 
 		return true, r.writeProgress(ctx, b)
 	}
 	now, err := r.now(ctx, a)
-	step, free := a.Turn(private.Key{}, a.state, x.Cause.Values, now)
+	step, free := a.Turn(a.state, x.Cause.Values, now)
 	if free && err == nil {
 		free, err = r.unitIsFree(ctx, a)
 	}
@@ -243,7 +242,7 @@ func (r *Runner) attach(ctx context.Context, a *activeTrigger, arrival string, j
 		return owed.CalendarClosed.Error(futago.CodeInvalid, work.Names(closed))
 	}
 	js.Work.ID = arrival
-	if r.replica.Machine.Version(private.Key{}) >= clusterversion.V7 {
+	if r.replica.Machine.Version() >= clusterversion.V7 {
 		waiting, _, err := work.Waiting.Get(ctx, r.replica.Records(), arrival)
 		if err != nil {
 			return err

@@ -6,14 +6,13 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
 // noteBacklog stores that a file must wait, for the list of unfinished work. With a nil obstacle, it no longer does.
 func (r *Runner) noteBacklog(ctx context.Context, f *futago.FileFound, obstacle error) error {
-	if r.replica.Machine.Version(private.Key{}) < clusterversion.V5 {
+	if r.replica.Machine.Version() < clusterversion.V5 {
 		return nil
 	}
 	log, name := r.env.RecordLog(r.replica), f.Trigger+"/"+string(f.Facility)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
@@ -109,7 +108,7 @@ func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last ui
 	}
 	start := time.Now()
 	r.allowance.TakeCostliest()
-	err = r.replica.Store.Follow(ctx, private.Key{}, r.scanned+1, eventPage, func(row *store.EventRow, t *futago.Trap) error {
+	err = r.replica.Store.Follow(ctx, r.scanned+1, eventPage, func(row *store.EventRow, t *futago.Trap) error {
 		if len(found) >= maxMatches || last > 0 && time.Since(start) > pageTime {
 			return nil // the next scan continues here
 		}
@@ -124,7 +123,7 @@ func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last ui
 				if row.ID <= a.state.Event || !a.hears(t) {
 					continue
 				}
-				if values := a.MatchWithin(private.Key{}, &r.allowance, row.ID, arrived, t); values != nil {
+				if values := a.Match(&r.allowance, row.ID, arrived, t); values != nil {
 					if nodes := x.Trap(t); len(nodes) > 0 {
 						values["node"] = string(nodes[0])
 					}

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -16,7 +15,7 @@ import (
 )
 
 func (r *Runner) recordsMisses() bool {
-	return r.replica.Machine.Version(private.Key{}) >= clusterversion.V4
+	return r.replica.Machine.Version() >= clusterversion.V4
 }
 
 // reportMisses completes an entry with a step's reports and the records of its missed starts.
@@ -55,7 +54,7 @@ func (r *Runner) noteRestore(ctx context.Context, a *activeTrigger) error {
 	if !restored || err != nil {
 		return err
 	}
-	step := a.Restored(private.Key{}, a.state, known, triggers.Now{Time: r.clock()})
+	step := a.Restored(a.state, known, triggers.Now{Time: r.clock()})
 	e := &command.StepTrigger{State: step.State}
 	e.State.Step++
 	err = r.reportMisses(ctx, e, a, step, work.Unknown)

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/consumed"
@@ -33,7 +32,7 @@ func (r *Runner) ClaimFiles(ctx context.Context, c consumed.Claim) (rec consumed
 	key := consumed.Key(c.Watch)
 	current := (*r.watches.Load())[c.Watch.Facility]
 	i := slices.IndexFunc(current, func(w futago.FileWatch) bool { return consumed.Key(w) == key })
-	if i < 0 || r.replica.Machine.Version(private.Key{}) < clusterversion.V5 {
+	if i < 0 || r.replica.Machine.Version() < clusterversion.V5 {
 		return rec, nil
 	}
 	c.Watch = current[i] // the agent may not have received an edit yet

@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/host/beat"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
 
@@ -79,7 +78,7 @@ func (r *Register) fencingNow() fencing {
 }
 
 // UseFencing must be called before the register is used.
-func (r *Register) UseFencing(_ private.Key, h rule.Hooks) {
+func (r *Register) UseFencing(h rule.Hooks) {
 	r.hooks = h
 	r.fencing.awake = r.now()
 	r.wg.Go(r.watchClocks)
@@ -171,17 +170,17 @@ func (r *Register) depart(ctx context.Context) bool {
 }
 
 // Instance identifies this process to its peer.
-func (r *Register) Instance(private.Key) uint64 {
+func (r *Register) Instance() uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.fencing.instance
 }
 
 // PeerInstances returns those that a fence operation ends if it begins now.
-func (r *Register) PeerInstances(private.Key) []uint64 { return r.fencingNow().live }
+func (r *Register) PeerInstances() []uint64 { return r.fencingNow().live }
 
 // PeerEnded takes the proof that instances of the peer have ended.
-func (r *Register) PeerEnded(ctx context.Context, _ private.Key, instances ...uint64) {
+func (r *Register) PeerEnded(ctx context.Context, instances ...uint64) {
 	r.mu.Lock()
 	r.fencing.end(instances...)
 	r.mu.Unlock()
@@ -189,7 +188,7 @@ func (r *Register) PeerEnded(ctx context.Context, _ private.Key, instances ...ui
 }
 
 // FenceNeed reports whether the third vote waits for the peer to be fenced.
-func (r *Register) FenceNeed(private.Key) rule.Need {
+func (r *Register) FenceNeed() rule.Need {
 	own, since := r.cell.peek(), r.fencingNow().silent
 	if !r.fenced() || own.Standing != rules.Together || since.IsZero() || r.facts(own).MayGoAlone() {
 		return rule.Need{}
@@ -198,7 +197,7 @@ func (r *Register) FenceNeed(private.Key) rule.Need {
 }
 
 // Leave promises the peer that this process will neither fence it nor continue alone.
-func (r *Register) Leave(ctx context.Context, _ private.Key) error {
+func (r *Register) Leave(ctx context.Context) error {
 	r.mu.Lock()
 	again, instance := r.fencing.left, r.fencing.instance
 	r.fencing.left = true

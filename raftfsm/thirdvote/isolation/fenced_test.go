@@ -11,12 +11,9 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/failover/fence/rule"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
-
-var key private.Key
 
 func fencedSite(t *testing.T) (s *site, a, b *host, rec register.Record) {
 	s, a, b, rec = found(t, rules.Switches{})
@@ -36,31 +33,31 @@ func fencedSite(t *testing.T) (s *site, a, b *host, rec register.Record) {
 func TestFenced_NeedsProof(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		s, a, b, rec := fencedSite(t)
-		old := a.reg.PeerInstances(key)
+		old := a.reg.PeerInstances()
 		b.stop()
 		b.start()
 		b.reads(rec)
 		s.change(func() { s.cut = true })
-		a.reg.PeerEnded(t.Context(), key, old...) // late, and of an earlier process
+		a.reg.PeerEnded(t.Context(), old...) // late, and of an earlier process
 		a.refuses(rec, "not confirmed to be off")
-		if n := a.reg.FenceNeed(key); n.Since.IsZero() || n.Refusal != nil {
+		if n := a.reg.FenceNeed(); n.Since.IsZero() || n.Refusal != nil {
 			t.Errorf("a does not fence: %+v", n)
 		}
 		b.stop()
-		a.reg.PeerEnded(t.Context(), key, a.reg.PeerInstances(key)...)
+		a.reg.PeerEnded(t.Context(), a.reg.PeerInstances()...)
 		rec, _ = a.writes(rec)
 		b.start()
 		b.refuses(rec, "no contact")
-		if b.reg.FenceNeed(key).Refusal == nil {
+		if b.reg.FenceNeed().Refusal == nil {
 			t.Error("b would fence after its restart")
 		}
 		s.change(func() { s.cut = false })
 		b.reads(rec)
-		if err := a.reg.Leave(t.Context(), key); err != nil {
+		if err := a.reg.Leave(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		b.writes(rec)
-		a.reg.PeerEnded(t.Context(), key, b.reg.Instance(key))
+		a.reg.PeerEnded(t.Context(), b.reg.Instance())
 		if a.standing() != rules.Together {
 			t.Error("a continued alone after it had left")
 		}
@@ -69,7 +66,7 @@ func TestFenced_NeedsProof(t *testing.T) {
 
 // suspend is a suspension during which the peer's fence device reports the host as off.
 func (h *host) suspend(peer *Register) (instances []uint64) {
-	instances = peer.PeerInstances(key)
+	instances = peer.PeerInstances()
 	h.paused.Add(int64(2 * rule.PauseLimit))
 	return instances
 }
@@ -78,11 +75,11 @@ func TestFenced_SuspendedInTurn(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		s, a, b, rec := fencedSite(t)
 		s.change(func() { s.cut = true })
-		a.reg.PeerEnded(t.Context(), key, b.suspend(a.reg)...)
+		a.reg.PeerEnded(t.Context(), b.suspend(a.reg)...)
 		first, _ := a.writes(rec)
-		b.reg.PeerEnded(t.Context(), key, a.suspend(b.reg)...)
+		b.reg.PeerEnded(t.Context(), a.suspend(b.reg)...)
 		b.refuses(rec, "since its host was paused")
-		if b.reg.FenceNeed(key).Refusal == nil {
+		if b.reg.FenceNeed().Refusal == nil {
 			t.Error("b would fence after its pause")
 		}
 		second, _ := a.writes(first) // a copy that is already alone continues
@@ -99,7 +96,7 @@ func TestFenced_LateProofOfPause(t *testing.T) {
 		time.Sleep(2 * heartbeat)
 		b.reads(rec)
 		s.change(func() { s.cut = true })
-		a.reg.PeerEnded(t.Context(), key, proof...)
+		a.reg.PeerEnded(t.Context(), proof...)
 		a.refuses(rec, "not confirmed to be off")
 		b.refuses(rec, "not confirmed to be off")
 	})
@@ -177,12 +174,12 @@ func TestFenced_Random(t *testing.T) {
 					late.Go(func() {
 						time.Sleep(delay)
 						if h.now() == r {
-							r.PeerEnded(t.Context(), key, instances...)
+							r.PeerEnded(t.Context(), instances...)
 						}
 					})
 				case step == 2:
 					ctx, cancel := context.WithTimeout(t.Context(), heartbeat)
-					_ = r.Leave(ctx, key) // it may be cut off
+					_ = r.Leave(ctx) // it may be cut off
 					cancel()
 					h.stop()
 				case step == 5:

@@ -101,7 +101,7 @@ func (h *host) start() {
 		h.s.t.Fatal(err)
 	}
 	r.now = func() time.Time { return time.Now().Add(time.Duration(h.paused.Load())) }
-	r.UseFencing(key, h.hooks)
+	r.UseFencing(h.hooks)
 	ctx, cancel := context.WithCancel(context.Background())
 	var steward sync.WaitGroup
 	steward.Go(func() { // which reads at least so often

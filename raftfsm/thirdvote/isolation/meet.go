@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
 
@@ -49,7 +48,7 @@ func (r *Register) meet(ctx context.Context, seeks bool) (rules.Copy, error) {
 		case own.IsAlone() && !seeks:
 			return own, nil
 		}
-		instance := r.Instance(private.Key{})
+		instance := r.Instance()
 		a, left, err := r.ask(ctx, own)
 		if err != nil || left {
 			return r.cell.peek(), err

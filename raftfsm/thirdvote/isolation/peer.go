@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
 
@@ -51,7 +50,7 @@ func (r *Register) Serve(ctx context.Context, q Request) (Answer, error) {
 		return Answer{}, futago.Errorf(futago.CodeInvalid, "question from %q", q.From)
 	}
 	if q.Leaving {
-		r.PeerEnded(ctx, private.Key{}, q.Instance)
+		r.PeerEnded(ctx, q.Instance)
 		return Answer{}, nil
 	}
 	if q.Faulty && r.wantsPeerAside(r.cell.peek()) {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
@@ -25,7 +24,7 @@ func OpenCopy(path string) (*Copy, error) {
 }
 
 // OwnCopy returns the copy of a running manager that has never had a peer.
-func (r *Register) OwnCopy(private.Key) register.Register { return &Copy{r.cell} }
+func (r *Register) OwnCopy() register.Register { return &Copy{r.cell} }
 
 // Alone reports whether the manager may go on by this copy without the other one's.
 func (c *Copy) Alone() bool { return c.cell.peek().IsAlone() }

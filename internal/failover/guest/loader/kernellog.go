@@ -11,7 +11,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/kmsg"
-	"github.com/futago/futago/internal/private"
 )
 
 // logGroups has the severity of each class of kernel message, by built-in group.
@@ -58,7 +57,7 @@ func (p *probe) followLog(handle func(kmsg.Event)) error {
 			case err != nil:
 				return
 			default:
-				handle(kmsg.EventOf(private.Key{}, buf[:n]))
+				handle(kmsg.EventOf(buf[:n]))
 			}
 		}
 	})

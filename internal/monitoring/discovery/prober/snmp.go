@@ -18,7 +18,6 @@ import (
 	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/monitoring/device/snmpagent"
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/charset"
 	"github.com/futago/futago/probes/snmp"
 )
@@ -61,7 +60,7 @@ func (h *host) trySNMP(ctx context.Context, logins []sweep.Login, profiles *devi
 		if err == nil {
 			h.add("snmp")
 			h.Credential, h.SNMPVersion = l.Name, full.Access.Version
-			if err := full.Visit(ctx, private.Key{}, decode, func(a snmpagent.Agent) error { return h.identify(ctx, &reader{Agent: a}, profiles) }); err != nil {
+			if err := full.Visit(ctx, decode, func(a snmpagent.Agent) error { return h.identify(ctx, &reader{Agent: a}, profiles) }); err != nil {
 				h.problemf("%s was only partly read: %v", h.Address, err)
 			}
 			return

@@ -14,7 +14,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/clock"
 	"github.com/futago/futago/manager/internal/safemode"
@@ -234,8 +233,8 @@ func (p *process) apply(ctx context.Context, data []byte) (machine.Result, error
 }
 
 func (p *process) encode(proposal command.Proposal) ([]byte, error) {
-	if p.replica.Machine.Version(private.Key{}) < clusterversion.V4 { // as a Raft node does
-		command.DropFacts(private.Key{}, proposal)
+	if p.replica.Machine.Version() < clusterversion.V4 { // as a Raft node does
+		command.DropFacts(proposal)
 	}
 	return command.Encode(proposal)
 }

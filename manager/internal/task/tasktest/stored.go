@@ -79,7 +79,7 @@ func (s *Sim) Restore(backup []byte, after time.Duration) {
 	s.found(func(path string) error {
 		err := os.WriteFile(path, backup, 0o600)
 		if err == nil {
-			_, err = store.Adopt(s.Context(), store.Options{Path: path, ClusterID: ClusterName})
+			_, err = store.Adopt(s.Context(), store.Options{Path: path, ClusterID: ClusterName}, nil)
 		}
 		return err
 	})

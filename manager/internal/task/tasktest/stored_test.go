@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
@@ -51,7 +50,7 @@ func upgradeWhole(t *testing.T, stored replicatest.Stored, version clusterversio
 		s.OnCheck(answerAsStored)
 		before := content(s)
 		ops := s.Channel("ops")
-		if v := s.Replica().Machine.Version(private.Key{}); v != version || len(before) < 8+4+2 {
+		if v := s.Replica().Machine.Version(); v != version || len(before) < 8+4+2 {
 			s.Fatalf("the cluster is at version %d, and has %q", v, before)
 		}
 		time.Sleep(6 * time.Second)

@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/calls"
 	"github.com/futago/futago/manager/internal/task/tasktest"
@@ -25,7 +24,7 @@ func wantOwnValues(s *tasktest.Sim) {
 	s.Must(err)
 	own, err := templates.Templates.All(s.Context(), s.Records())
 	s.Must(err)
-	site := templates.Site{Index: s.Replica().Machine.Index(private.Key{}), Monitors: monitors}
+	site := templates.Site{Index: s.Replica().Machine.Index(), Monitors: monitors}
 	for node, want := range map[futago.FacilityID]string{
 		"db1":   "shop paused=false map[port:9]",
 		"db2":   "linux-host paused=false map[disk_warning:70]",
@@ -144,7 +143,7 @@ func checkedPorts(s *tasktest.Sim) map[futago.FacilityID][]uint16 {
 	s.Must(err)
 	ports := map[futago.FacilityID][]uint16{}
 	for _, m := range monitors {
-		for _, node := range s.Replica().Machine.Index(private.Key{}).Nodes(m.On) {
+		for _, node := range s.Replica().Machine.Index().Nodes(m.On) {
 			exempts := func(o monitoring.Override) bool { return o.On == node && o.Disabled }
 			if m.TCP != nil && !slices.ContainsFunc(m.Overrides, exempts) {
 				ports[node] = append(ports[node], m.TCP.Port)

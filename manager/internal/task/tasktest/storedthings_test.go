@@ -7,7 +7,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -21,7 +20,7 @@ func wantExemptedNode(s *tasktest.Sim) {
 }
 
 func wantSharedScope(s *tasktest.Sim) {
-	if nodes := s.Replica().Machine.Index(private.Key{}).Nodes("nginx"); fmt.Sprint(nodes) != "[h5 h6]" {
+	if nodes := s.Replica().Machine.Index().Nodes("nginx"); fmt.Sprint(nodes) != "[h5 h6]" {
 		s.Errorf("the scope nginx has %v, want h5 and h6", nodes)
 	}
 	m, _, err := monitoring.Monitors.Records().Get(s.Context(), s.Records(), "nginx-page")

@@ -15,7 +15,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/manager/internal/task"
@@ -35,8 +34,8 @@ func Open(ctx context.Context, path string) (*task.Replica, error) {
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
-	r := &task.Replica{Store: db, Machine: m, Keys: Keys{}, Repository: func(context.Context) (*repository.Index, error) { return m.Index(private.Key{}), nil }}
-	r.Metrics = timeseries.NewDB(db.Samples(private.Key{}), r.Records(), func(int) {})
+	r := &task.Replica{Store: db, Machine: m, Keys: Keys{}, Repository: func(context.Context) (*repository.Index, error) { return m.Index(), nil }}
+	r.Metrics = timeseries.NewDB(db.Samples(), r.Records(), func(int) {})
 	r.Archive = r.NewAlertIndex()
 	return r, nil
 }
