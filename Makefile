@@ -9,7 +9,7 @@ LINT := $(BIN)/golangci-lint
 LINT_VERSION := v2.15.0
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 export DESTDIR PREFIX
-LDFLAGS := -s -w -X github.com/futago/futago/version.Build=$(VERSION)
+LDFLAGS := -s -w -X github.com/futago/futago/internal/version.Build=$(VERSION)
 
 .PHONY: help build agent install uninstall image image-test demo lab test test-lab compat check fmt vet lint arch race short bench bench-agents bench-failover bench-groups bench-probes bench-rules profile deps fuzz clean main-test jobs-test soak
 
@@ -109,7 +109,7 @@ deps: ## upkeep: the Debian packages that the lab tier uses
 deps-vm:
 	@integration/deps.sh vm
 
-test: ## start: the quick tier, which needs only Go and no root: PKGS="./manager ./store"
+test: ## start: the quick tier, which needs only Go and no root: PKGS="./internal/manager ./store"
 	integration/test.sh quick $(PKGS)
 
 .PHONY: test-long test-flakes
@@ -129,7 +129,7 @@ CURRENT := $(CURDIR)/build/current/usr/bin
 test-peers: deps ## lab: Active Directory, LemonLDAP::NG, Prometheus 3, and a current Alertmanager and VictoriaMetrics; part of test-lab
 	integration/peers.sh
 	FUTAGO_TEST_PEERS=$(CURRENT) PATH="$(CURRENT):$$PATH" go test -vet=off -count=1 -p 1 \
-		./manager ./manager/internal/history ./internal/alert/notify ./internal/monitoring/destination ./internal/site/importer/alertmanager \
+		./internal/manager ./internal/metric/server/history ./internal/alert/notify ./internal/monitoring/destination ./internal/site/importer/alertmanager \
 		-run '^Test(RealPeer_.*|BesidePrometheus|SameAsPrometheus|Alertmanager|RoutesAgreeWithAmtool)$$'
 
 .PHONY: test-features
@@ -155,28 +155,28 @@ bench-site: deps optimised $(BASELINE) ## bench: CPU, memory and disk writes of 
 bench-reads: deps optimised $(BASELINE) ## bench: every page of an old site, and PromQL beside Prometheus and VictoriaMetrics: BASELINE=binary
 	$(BESIDE_BASELINE) -bench OldSite
 	$(BESIDE_BASELINE) -bench OldSite -sizes 3000 -days 2 -routes=false -open 6000
-	go test ./manager/internal/history -run '^$$' -bench NewSeries -benchtime 1x
-	go test ./manager/internal/history -run '^$$' -bench Dashboard -benchtime 41x
+	go test ./internal/metric/server/history -run '^$$' -bench NewSeries -benchtime 1x
+	go test ./internal/metric/server/history -run '^$$' -bench Dashboard -benchtime 41x
 
 .PHONY: bench-writes
 bench-writes: ## bench: single writes and apply while a site grows tenfold at a time: NODES=500
-	$(GO) test ./manager -run '^$$' -bench 'Writes$$' -benchtime 1x -timeout 0 -write-nodes $(or $(NODES),500)
+	$(GO) test ./internal/manager -run '^$$' -bench 'Writes$$' -benchtime 1x -timeout 0 -write-nodes $(or $(NODES),500)
 
 .PHONY: cross test-sim
 cross: ## check: go vet for the Windows agent, and a type check for arm64
 	$(COMPILE) integration/cross.sh
 
 test-sim: deps ## check: the simulated tests under the race detector
-	RUN='^TestSim' THREADS=1 integration/race.sh $$(grep -rl --include='*_test.go' '^func TestSim' ./manager/internal | xargs dirname | sort -u)
+	RUN='^TestSim' THREADS=1 integration/race.sh $$(grep -rl --include='*_test.go' '^func TestSim' ./internal/*/server ./internal/manager/story ./internal/task | xargs dirname | sort -u)
 
 .PHONY: test-year
 test-year: ## faults: simulated stories under failovers and over years: SEEDS=200 FIRST=1
-	$(GO) test ./manager/internal/story -count=1 -timeout 0 -seeds $(or $(SEEDS),200) -first-seed $(or $(FIRST),1)
+	$(GO) test ./internal/manager/story -count=1 -timeout 0 -seeds $(or $(SEEDS),200) -first-seed $(or $(FIRST),1)
 
 .PHONY: test-console
 test-console: deps build ## lab: a shift in Chromium with axe-core (needs npm); screenshots go to build/console, the README's to docs
 	npm install --silent --no-save --prefix build/console axe-core@4 oidc-provider@9
-	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago FUTAGO_AXE=$(CURDIR)/build/console/node_modules/axe-core/axe.min.js FUTAGO_NODE_MODULES=$(CURDIR)/build/console/node_modules FUTAGO_SCREENSHOTS=$(CURDIR)/build/console $(GO) test ./manager ./httpapi -count=1 -timeout 30m -run TestConsole
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago FUTAGO_AXE=$(CURDIR)/build/console/node_modules/axe-core/axe.min.js FUTAGO_NODE_MODULES=$(CURDIR)/build/console/node_modules FUTAGO_SCREENSHOTS=$(CURDIR)/build/console $(GO) test ./internal/manager ./httpapi -count=1 -timeout 30m -run TestConsole
 	cp build/console/en-demo-overview.png docs/console-alerts.png
 	cp build/console/en-demo-node.png docs/console-node.png
 
@@ -221,7 +221,7 @@ lint-packaging: deps $(LINT) ## check: the same and the tests for the provider a
 $(LINT):
 	GOBIN=$(CURDIR)/$(BIN) CGO_ENABLED=0 $(COMPILE) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINT_VERSION)
 
-race: deps ## check: the tests under the race detector, with the product's own processes: PKGS="./manager ./store"
+race: deps ## check: the tests under the race detector, with the product's own processes: PKGS="./internal/manager ./store"
 	integration/race.sh $(PKGS)
 
 short: ## check: the quick tier without its clusters
@@ -239,7 +239,7 @@ jobs-test: build ## faults: nets of 200 jobs under faults: SEEDS=n FIRST=seed JO
 revert-test: build ## faults: reverted and renumbered managers: SEEDS=n FIRST=seed JOBS=n
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -count=1 -timeout 0 -run TestRevertsAndRenumbering -v \
 		-parallel $(or $(JOBS),2) -revertseeds $(or $(SEEDS),20) -first $(or $(FIRST),1)
-	$(GO) test ./manager -count=1 -run TestManager_EachFileDamaged -alldamage
+	$(GO) test ./internal/manager -count=1 -run TestManager_EachFileDamaged -alldamage
 
 .PHONY: alerts-test bench-alerts
 alerts-test: build ## faults: 1,000 alerts under faults: SEEDS=n FIRST=seed JOBS=n
@@ -256,7 +256,7 @@ bench-agent: deps build build/zabbix-agent2 ## bench: one agent with linux-host 
 
 .PHONY: bench-winrm
 bench-winrm: deps ## bench: CPU time of a command on simulated Windows hosts, beside pywinrm: HOSTS=200
-	$(GO) test ./manager -count=1 -v -run TestWinRMCost -winrmhosts $(or $(HOSTS),200)
+	$(GO) test ./internal/manager -count=1 -v -run TestWinRMCost -winrmhosts $(or $(HOSTS),200)
 
 .PHONY: test-mirror
 test-mirror: deps build ## lab: a file server on DRBD in two virtual machines, through power cuts and failed disks, as root: PAIR=name
@@ -278,7 +278,7 @@ bench-checks: deps optimised ## bench: TCP, ping, HTTP, HTTPS and SNMP checks be
 .PHONY: bench-metrics
 bench-metrics: deps optimised ## bench: storage of samples beside Prometheus and Zabbix (install zabbix-server-pgsql), about six minutes
 	@test -d /usr/share/zabbix-server-pgsql || { echo 'install the Debian package zabbix-server-pgsql first' >&2; exit 1; }
-	$(GO) test ./manager/internal/history -run '^$$' -bench 'Month|ExporterSize'
+	$(GO) test ./internal/metric/server/history -run '^$$' -bench 'Month|ExporterSize'
 	$(GO) test ./agent/internal/hostchecks -run '^$$' -bench StoredSize -benchtime 1x
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench Samples -benchtime 1x
 

@@ -12,7 +12,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/agent/internal/monitors"
 	"github.com/futago/futago/agent/internal/policy"
@@ -22,11 +21,12 @@ import (
 	"github.com/futago/futago/agent/runs"
 	"github.com/futago/futago/agent/uplink"
 	"github.com/futago/futago/agent/watch"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/loglimit"
 	"github.com/futago/futago/internal/run/capability"
 	"github.com/futago/futago/internal/run/evidence"
-	"github.com/futago/futago/quiet"
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/version"
 )
 
 // Options are what Run needs.

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/polls"
 	"github.com/futago/futago/agent/runs"
 	"github.com/futago/futago/agent/watch"
+	"github.com/futago/futago/internal/futago"
 )
 
 // refusing managers grant no start.

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
 )
 
 // awakePause is the least time between two polls that datagrams cause: anybody can send

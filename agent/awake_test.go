@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
 )
 
 func TestAwake_Merged(t *testing.T) {

@@ -12,11 +12,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/uplink"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 )
 
 // checkTimeout bounds each step of a check.

@@ -3,10 +3,10 @@ package agent
 import (
 	"context"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/agent/uplink"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Connect returns the agent's identity and an uplink, for another service of its host.

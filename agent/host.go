@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/agent/internal/changes"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
 )
 
 // lookPause is how soon a poll that is held learns of a change of the host. An address that

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/polls"
+	"github.com/futago/futago/internal/futago"
 )
 
 // take takes orders that were given to the host as it was. They may be for a node that has gone with its address to another host: then

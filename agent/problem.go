@@ -5,11 +5,11 @@ import (
 	"crypto/rand"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/polls"
 	"github.com/futago/futago/agent/uplink"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/unitgraph"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 )
 

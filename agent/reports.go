@@ -5,7 +5,7 @@ import (
 
 	"github.com/futago/futago/agent/uplink"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 )
 
 // reporter sends the starts and ends of runs. The agent postpones its next poll for them, so a manager that

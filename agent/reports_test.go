@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/agent/runs"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
 )
 
 func TestReporter_PollsWhenTheManagerAsks(t *testing.T) {

@@ -6,12 +6,12 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/agent/runs"
 	"github.com/futago/futago/agent/watch"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/version"
 )
 
 // statusFile is where an agent says how it is, after each poll.

@@ -8,9 +8,9 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/go-chi/chi/v5"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/monitorapi"
 	"github.com/futago/futago/httpapi/internal/slots"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A request that finds all slots of its class taken waits in a short queue.

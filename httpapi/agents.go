@@ -10,8 +10,8 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/internal/text/lazy"
 )

@@ -14,7 +14,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/alertapi"
 	"github.com/futago/futago/httpapi/internal/monitorapi"
 	"github.com/futago/futago/httpapi/internal/queue"
@@ -22,6 +21,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/slots"
 	"github.com/futago/futago/httpapi/park"
 	"github.com/futago/futago/internal/alert/acklink"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Bounds of one request.

@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/account"
 	"github.com/futago/futago/httpapi/internal/slots"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/quiet"
+	"github.com/futago/futago/internal/access/password"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/loglimit"
 )
 
 // caller is who makes a request.

@@ -5,10 +5,10 @@ import (
 	"io"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/diary"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/processlog"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/repository"
 )
 
 // Backend is what the API needs of the manager. Methods are safe for concurrent

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 )
 
 // BenchmarkConsole measures the pages of a large site, beside the database: 10,000 agents and

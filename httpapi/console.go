@@ -10,11 +10,11 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/console"
 	"github.com/futago/futago/internal/access/sso"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/display"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/site/timeline"
 )
 

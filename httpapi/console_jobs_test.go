@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // part is a job of a session in a state.

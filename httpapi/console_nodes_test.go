@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func agentOf(name string, serves ...futago.FacilityID) futago.AgentStatus {

@@ -9,11 +9,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/lb"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/test/browsertest"
 )
 

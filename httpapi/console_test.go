@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // hostile is what a sender may write to get at whoever reads it.

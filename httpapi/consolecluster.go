@@ -3,7 +3,7 @@ package httpapi
 import (
 	"context"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // SwitchLeader is a form of the console's cluster page.

@@ -6,9 +6,9 @@ import (
 	"encoding/json"
 	"net/http"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/monitorapi"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"

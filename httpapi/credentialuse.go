@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // awaitEqual lets requests with the same name and password pass one at a time, so that the first

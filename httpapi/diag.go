@@ -7,9 +7,9 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/diary"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/processlog"
 )
 
 // sinceInput is how far back to look.

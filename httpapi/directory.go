@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/futago"
 )
 
 // directoryHash stands in for the password hash of a directory user. No real hash equals it.

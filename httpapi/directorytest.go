@@ -7,9 +7,9 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/futago"
 )
 
 func (a *API) directoryOperation(api huma.API) {

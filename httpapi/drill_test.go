@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestDrill(t *testing.T) {

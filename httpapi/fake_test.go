@@ -19,10 +19,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/crypto/argon2"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/account"
-	"github.com/futago/futago/diary"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/access/password"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/processlog"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -6,9 +6,9 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/futago"
 )
 
 // GroupBackend is what the API needs of the manager for failover groups.

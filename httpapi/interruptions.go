@@ -3,9 +3,9 @@ package httpapi
 import (
 	"context"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/warning"
 )
 

@@ -6,10 +6,10 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/fact/japanese"
+	"github.com/futago/futago/internal/futago"
 )
 
 // inLanguage returns the problem with its sentences in the language that an Accept-Language header asks for.

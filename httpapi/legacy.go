@@ -9,14 +9,14 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/event/community"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/mergepatch"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/internal/trap/community"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // released has the kinds of the first release. They differ from the others in what was released:

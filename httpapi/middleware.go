@@ -9,8 +9,8 @@ import (
 	"github.com/go-chi/chi/v5"
 	"github.com/go-chi/chi/v5/middleware"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/monitorapi"
+	"github.com/futago/futago/internal/futago"
 )
 
 // observe counts requests, and bounds how long a client may take its answer.

@@ -5,12 +5,12 @@ import (
 	"context"
 	"sort"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/mergepatch"
-	"github.com/futago/futago/repository"
 )
 
 const (

@@ -13,10 +13,10 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 	"github.com/go-chi/chi/v5"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/encoding"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/futago"
 )
 
 // roleExtension tells the role that an operation needs, in the document.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestProblemOfEachCode(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
 )
 
 func (f *fake) Milestone(_ context.Context, entry uint64) (futago.Milestone, error) {

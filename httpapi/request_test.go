@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
 )
 
 // answer is a response that was read to its end.

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/console"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/internal/trap/community"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/event/community"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // roleView is the Backend as a custom role sees it. Its permissions decide which routes reach

@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/futago"
 )
 
 // runFilter accepts the runs on the role's nodes, except those of others' job units.

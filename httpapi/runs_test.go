@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
 )
 
 func (f *fake) OrderRuns(ctx context.Context, a httpapi.Actor, b futago.RunBatch, targets []futago.FacilityID) (httpapi.OrderedRuns, error) {

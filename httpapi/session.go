@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Session cookies of the console. The prefix makes browsers refuse one that did

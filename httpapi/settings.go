@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const settingsPath = "/api/v1/settings/intake"

@@ -16,12 +16,12 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/readonly"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/site/situation"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/repository"
 )
 
 // situationSource returns what the situations of a caller are read from.

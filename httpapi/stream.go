@@ -13,10 +13,10 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/event/community"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/limits"
-	"github.com/futago/futago/internal/trap/community"
 )
 
 // Bounds of live streams. A stream holds no queue: it reads the database from

@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/monitorapi"
 	"github.com/futago/futago/httpapi/internal/objectapi"
 	"github.com/futago/futago/httpapi/internal/rest"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // registerSubjects adds the operations of each subject's service.

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestMoveRegister(t *testing.T) {

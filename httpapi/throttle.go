@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Bounds of guessing at passwords. A client is one IPv4 address, or a /64 of

@@ -8,15 +8,15 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/objectapi"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/site/timeline"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
 )
 
 func (f *fake) Triggers(context.Context) (list []futago.TriggerStatus, _ error) {

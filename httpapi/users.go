@@ -5,8 +5,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/account"
+	"github.com/futago/futago/internal/access/password"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 )
 

@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Members that were away for long, and members that come back with nothing.

@@ -6,10 +6,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/controller/local"
+	"github.com/futago/futago/internal/futago"
 )
 
 // What a switch is put down to when the leader's host can say nothing: others found

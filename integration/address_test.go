@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 )
 
 // shared is an address that two hosts pass to each other.

@@ -18,12 +18,12 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/japanese"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/realclient"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/controller/local"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 )
 

@@ -7,9 +7,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/vm"
+	"github.com/futago/futago/internal/futago"
 )
 
 // The clock of a host may be set by any time: nobody takes over for it, nothing is

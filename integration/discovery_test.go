@@ -17,9 +17,9 @@ import (
 	"github.com/emersion/go-smtp"
 	"github.com/vishvananda/netlink"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device/simulator"
 )

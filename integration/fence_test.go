@@ -10,11 +10,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/internal/bmc"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/futago"
 )
 
 // fencedSite has a BMC for each host, which the real fence_ipmilan talks to.

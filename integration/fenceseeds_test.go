@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/internal/bmc"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/futago"
 )
 
 var fenceSeeds = flag.Int("fenceseeds", 1, "how many seeds of faults with fencing")

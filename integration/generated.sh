@@ -9,7 +9,7 @@ generators=(
 	'./internal/monitoring TestAnswersOfTypes'
 	'./httpapi TestDocument'
 	'./packaging/internal/providerspec TestGeneratedFilesAreCurrent'
-	'./manager/internal/alerting TestEveryMessage'
+	'./internal/alert/server/alerting TestEveryMessage'
 	'./cmd/futago TestReference'
 )
 status=0

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/report"
+	"github.com/futago/futago/internal/futago"
 )
 
 var (

@@ -16,11 +16,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/template"
 	"github.com/futago/futago/integration/nfs"
 	"github.com/futago/futago/integration/samba"
 	"github.com/futago/futago/integration/sampler"
+	"github.com/futago/futago/internal/failover/template"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 )
 

@@ -14,12 +14,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/groups/template"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/sampler"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/failover/template"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // service is a file server in a failover group, on a cluster whose hosts both run groups. A

@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/sampler"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // newPlainService starts a group on host a that has only a process and an address.

@@ -10,13 +10,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/internal/bmc"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/reset"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 )
 

@@ -14,9 +14,9 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 )
 
 // history records what clients asked each manager, and whoever has the floating

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Two hosts and nothing else: the rows of the table in docs/third-vote.md.

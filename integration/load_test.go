@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // load sends numbered traps to both managers while something else happens:

@@ -9,9 +9,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/futago"
 )
 
 // The rules of docs/reference-events.md, from the sender to the receipts.

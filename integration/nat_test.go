@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 )
 
 // An agent behind a router that hides its address gets its orders by polls that are held, by

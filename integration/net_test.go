@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/futago"
 )
 
 // netMaker makes units of jobs at random that run to one end whatever the order of things:

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A network between the managers that fails costs no election and no write while

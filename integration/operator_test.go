@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/futago"
 )
 
 // What docs/third-vote.md tells an operator to do where no rule can help, with

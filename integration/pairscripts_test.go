@@ -17,15 +17,15 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/template"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/nfs"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/samba"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/failover/template"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/yamljson"
 )
 
 // clusterproScript has the form of CLUSTERPRO's templates, which always exit with 0.

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/replay"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/replay"
 )
 
 // What docs/third-vote.md says under "Two histories": one manager works alone and

@@ -13,10 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	agentid "github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 var revertSeeds = flag.Int("revertseeds", 1, "number of seeds of TestRevertsAndRenumbering")

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/diary"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/host/processlog"
 )
 
 // A monitor's target aborts whichever manager checks it, as a failed allocation would.

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/samba"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A cluster whose third vote is a directory on a real Samba share.

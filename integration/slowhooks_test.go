@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/config"
 )
 
 // Programs that take longer than a health check cause no failover, and the status waits for them.

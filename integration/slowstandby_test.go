@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A standby whose disk fails its check is left behind until it passes again.

@@ -34,13 +34,13 @@ if [ $# -eq 0 ]; then
 	mapfile -t whole < <(grep -v '^#' integration/long.txt)
 	all=$(go list -e ./...) || exit
 	mapfile -t product < <(grep -Ev '^github.com/futago/futago/(integration|packaging)(/|$)' <<<"$all" | grep -vxFf <(go list "${whole[@]}"))
-	set -- ./raftfsm/thirdvote ./groups/host ./cmd/futago-agent ./raftfsm ./raftfsm/machine ./store ./httpapi "${product[@]}"
+	set -- ./raftfsm/thirdvote ./internal/failover/host ./cmd/futago-agent ./raftfsm ./raftfsm/machine ./store ./httpapi "${product[@]}"
 fi
 # The quick and long tiers run these one at a time, at a higher priority than the rest, or their clusters would miss heartbeats.
-clusters='/futago/(manager|cmd/futago)$'
+clusters='/futago/(internal/manager|cmd/futago)$'
 # These use the whole machine, so the lab tier runs them one at a time. A mount namespace
-# that another package creates would keep the disks of groups/resource in use.
-alone='^[^ ]*/(groups/resource|integration|integration/bench|integration/failover|integration/internal/costliest|integration/internal/demolab|integration/internal/guestlab|integration/internal/upgrade|packaging) '
+# that another package creates would keep the disks of internal/failover/host/resource in use.
+alone='^[^ ]*/(internal/failover/host/resource|integration|integration/bench|integration/failover|integration/internal/costliest|integration/internal/demolab|integration/internal/guestlab|integration/internal/upgrade|packaging) '
 
 read -ra compile < <(integration/compiler.sh)
 

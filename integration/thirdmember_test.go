@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/futago"
 )
 
 // The third vote as a third member on w, which keeps log and state and has no

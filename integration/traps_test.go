@@ -14,11 +14,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/vm"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 )
 

@@ -6,7 +6,7 @@ set -euo pipefail
 umask 022
 out=$(realpath -m "$2")
 cd "$(dirname "$0")/.."
-number=$(sed -n 's/^const Number = "\(.*\)"$/\1/p' version/version.go)
+number=$(sed -n 's/^const Number = "\(.*\)"$/\1/p' internal/version/version.go)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$out"

@@ -6,7 +6,7 @@ set -euo pipefail
 umask 022
 program=$(realpath "$1") arch=$2 out=$(realpath -m "$3")
 cd "$(dirname "$0")/.."
-number=$(sed -n 's/^const Number = "\(.*\)"$/\1/p' version/version.go)
+number=$(sed -n 's/^const Number = "\(.*\)"$/\1/p' internal/version/version.go)
 time=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

@@ -14,7 +14,7 @@ host=$(${GO:-go} env GOHOSTARCH)
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 # The commit's time orders the builds of one version number, and its hash tells them apart.
 commit=$(git describe --always --exclude='*' --dirty=.dirty 2>/dev/null || echo dev)
-number=$(sed -n 's/^const Number = "\(.*\)"$/\1/p' version/version.go)
+number=$(sed -n 's/^const Number = "\(.*\)"$/\1/p' internal/version/version.go)
 PACKAGE_VERSION=${PACKAGE_VERSION:-$number+$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y%m%d%H%M%S).$commit}
 export SOURCE_DATE_EPOCH PACKAGE_VERSION
 work=$(mktemp -d)

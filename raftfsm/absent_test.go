@@ -6,8 +6,8 @@ import (
 	"log/slog"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )

@@ -3,7 +3,7 @@ package raftfsm
 import (
 	"github.com/hashicorp/raft"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Campaign has this member stand for election at once, for the leader of term is

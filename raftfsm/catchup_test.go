@@ -4,7 +4,7 @@ import (
 	"crypto/rand"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"

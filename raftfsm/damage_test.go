@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )

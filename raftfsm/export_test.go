@@ -8,8 +8,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/futago"
 )
 
 // CompactForTest takes a snapshot and keeps only so many entries behind it, and

@@ -13,8 +13,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/quiet"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/loglimit"
 )
 
 // raftLogger makes hashicorp/raft write to a slog.Logger. Raft's info lines

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
 )
 
 func TestHostLossDetector(t *testing.T) {

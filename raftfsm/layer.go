@@ -9,8 +9,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/futago"
 )
 
 // raftLayer is raft's view of the link. Server addresses are member names, so

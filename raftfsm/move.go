@@ -3,7 +3,7 @@ package raftfsm
 import (
 	"context"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // MoveRegister has both managers use the register at another address, while they

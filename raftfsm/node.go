@@ -15,15 +15,15 @@ import (
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/intake/forward"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/unsaferules"
+	"github.com/futago/futago/internal/intake/forward"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
 	"github.com/futago/futago/raftfsm/thirdvote"
-	"github.com/futago/futago/rulesoff"
 	"github.com/futago/futago/store"
 )
 

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/command"

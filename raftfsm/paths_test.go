@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestPaths_Send(t *testing.T) {

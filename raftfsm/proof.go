@@ -5,7 +5,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Proof is what whoever holds an address for the leader must know (R8). Moments

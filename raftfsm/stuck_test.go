@@ -3,7 +3,7 @@ package raftfsm_test
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/intake/stream"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/event/pairing"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/stream"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/internal/trap/pairing"
-	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	payload "github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"

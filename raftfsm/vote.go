@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 	"net/http"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/isolation"
 	"github.com/futago/futago/raftfsm/thirdvote/register"

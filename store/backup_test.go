@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // digestOf returns how far the log is applied and the digest of all content.

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // cpuNS is the processor time of the process, for the machine's clock also

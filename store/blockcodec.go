@@ -10,8 +10,8 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/trapblock"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A block is a version byte, one length-prefixed zstd frame for each column, and a

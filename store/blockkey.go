@@ -3,8 +3,8 @@ package store
 import (
 	"bytes"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/trapblock"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -7,7 +7,7 @@ import (
 	"math"
 	"sort"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/store/internal/litedb"
 )
 

@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/syslog"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/syslog"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store/internal/litedb"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/futago/futago/internal/trap/trapblock"
+	"github.com/futago/futago/internal/event/trapblock"
 	"github.com/futago/futago/store/internal/litedb"
 )
 

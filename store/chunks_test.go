@@ -8,8 +8,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/trapblock"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
 )
 
 func sampleChunk() (rows []EventRow, data, receipts []byte) {

@@ -7,7 +7,7 @@ import (
 	"sort"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/store/internal/litedb"
 )

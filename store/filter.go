@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/internal/trap/trapview"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store/text"
 )

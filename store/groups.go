@@ -3,7 +3,7 @@ package store
 import (
 	"context"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Groups returns all failover groups in the order of their names.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/store/internal/litedb"
 )

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"sync"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Below cluster version 4, only a switch's detail says that it was a drill, or how a host was fenced.

@@ -3,7 +3,7 @@ package store
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestSwitchesOfEarlierVersions(t *testing.T) {

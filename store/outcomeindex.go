@@ -7,7 +7,7 @@ import (
 	"time"
 	"unique"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // maxOutcomes bounds an [outcomeIndex], to about 40 MB. Further sessions are read for each report.

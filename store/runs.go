@@ -7,7 +7,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/store/internal/litedb"
 )
 

@@ -8,7 +8,7 @@ import (
 	"path"
 	"strconv"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/store/internal/litedb"
 )
 

@@ -3,7 +3,7 @@ package store
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // withValidTime drops a sender's parsed time that JSON cannot represent, because one such event

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestStore_StreamDuringWrites(t *testing.T) {

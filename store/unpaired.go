@@ -3,8 +3,8 @@ package store
 import (
 	"context"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/pairing"
+	"github.com/futago/futago/internal/event/pairing"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/store/internal/litedb"
 )
 

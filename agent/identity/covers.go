@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/uplink"
-	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/enrol"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Covers reports whether an enrolment would only duplicate this identity: the token's cluster

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 var errReplaced = errors.New("the host was enrolled again")

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/uplink"
+	"github.com/futago/futago/internal/futago"
 )
 
 // tries is how often managers are asked before a person hears that they do not answer.

@@ -29,9 +29,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // Order is what an agent has to do, and what it asks the managers before.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
+	"github.com/futago/futago/internal/futago"
 )
 
 func open(t *testing.T, dir string) *Journal {

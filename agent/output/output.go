@@ -16,7 +16,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Stream takes in one stream of a run. It is an [io.Writer] that never fails: a command

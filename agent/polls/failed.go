@@ -4,8 +4,8 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/uplink"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

@@ -3,7 +3,7 @@ package polls
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A poll that waits at the standby must not hide that no orders arrive.

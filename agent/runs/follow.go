@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/output"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A run that writes without end must not fill the network: each stream sends followPart

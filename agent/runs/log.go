@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/runlog"
 )
 

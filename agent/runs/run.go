@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/output"
 	"github.com/futago/futago/agent/process"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/runoutput"
 )

@@ -14,9 +14,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/process"
+	"github.com/futago/futago/internal/futago"
 )
 
 // managers take everything and refuse every start.

@@ -17,8 +17,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/journal"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/evidence"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // scriptVariable names the script's file to its interpreter: every shell can expand it.

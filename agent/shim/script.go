@@ -8,10 +8,10 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/run/unixscript"
-	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/bytetext"
+	"github.com/futago/futago/internal/text/unixscript"
+	"github.com/futago/futago/internal/text/wincmd"
 )
 
 // restoreBytes decodes the strings of an order, except its task.

@@ -16,14 +16,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/agent/task"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/internal/run/runoutput"
-	"github.com/futago/futago/internal/run/unixscript"
+	"github.com/futago/futago/internal/text/unixscript"
 )
 
 const (

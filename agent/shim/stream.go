@@ -3,11 +3,11 @@ package shim
 import (
 	"sync"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/output"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/internal/run/runoutput"
-	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/text/wincmd"
 )
 
 // stream masks secrets, then keeps and searches the output. It is safe for concurrent use.

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/agent/task"
-	"github.com/futago/futago/memlimit"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/memlimit"
 )
 
 // errStopped ends a task.

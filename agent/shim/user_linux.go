@@ -16,8 +16,8 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
+	"github.com/futago/futago/internal/futago"
 )
 
 // user is who runs a command.

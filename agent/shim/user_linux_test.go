@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/journal"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A stop that comes while the user is looked up is in time.

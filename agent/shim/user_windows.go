@@ -8,9 +8,9 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
-	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/wincmd"
 )
 
 // user is who runs a command: always that of this process, for Windows wants a password

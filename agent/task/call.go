@@ -15,8 +15,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/version"
 )
 
 // callTimeout is for requests that name no time.

@@ -13,8 +13,8 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // receive fetches what another node has sent. Each file takes its place when all of it is

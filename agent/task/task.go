@@ -15,9 +15,9 @@ import (
 	"io"
 	"path/filepath"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/bytetext"
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/version"
 )
 
 // Failed is the value of a task that could not do what it was to do. The error says why.

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // managers keep files in memory. Each part is lost once on its way.

@@ -2,8 +2,8 @@ package uplink
 
 import (
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/fact/workfact"
 )
 
 // StartWaits reports whether the leader has postponed one run's start. That is no fault of the manager,

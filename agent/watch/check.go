@@ -10,10 +10,10 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/glob"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/text/bytetext"
 )

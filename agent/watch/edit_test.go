@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/watch"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestEditKeepsUnreportedFiles(t *testing.T) {

@@ -3,7 +3,7 @@ package watch
 import (
 	"context"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // foundPath is where managers before 0.5.0 take files.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/text/bytetext"
 )

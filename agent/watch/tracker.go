@@ -9,8 +9,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/glob"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/text/bytetext"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/futago/futago/cmd/internal/agentcmd"
 	"github.com/futago/futago/cmd/internal/program"
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/version"
 )
 
 const description = `Standalone agent for hosts on which the Futago managers run jobs.

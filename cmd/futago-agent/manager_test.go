@@ -21,10 +21,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 )
 

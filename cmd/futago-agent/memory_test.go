@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // BenchmarkMemory reports the resident memory of an agent and of its shims. The budget of each is 20 MB.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A running agent takes up a new enrolment, and keeps its runs.

@@ -17,7 +17,7 @@ import (
 
 	"github.com/futago/futago/internal/failover/guest/loader"
 	"github.com/futago/futago/internal/failover/guest/qemu"
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/version"
 )
 
 func main() {

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 type accessCmds struct {

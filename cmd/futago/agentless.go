@@ -1,8 +1,8 @@
 package main
 
 import (
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 )
 
 // servedByLeader returns the nodes with a run over WinRM or SSH, as far as that is known.

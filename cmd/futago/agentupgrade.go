@@ -12,11 +12,11 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	agentfleet "github.com/futago/futago/internal/run/fleet"
-	"github.com/futago/futago/repository"
 )
 
 type agentUpgradeCmd struct {

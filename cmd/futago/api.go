@@ -13,12 +13,12 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/text/textfile"
-	"github.com/futago/futago/manager"
-	"github.com/futago/futago/yamljson"
 )
 
 // client connects to the managers named by flags, or else to this host's own

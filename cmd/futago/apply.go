@@ -7,12 +7,12 @@ import (
 	"syscall"
 	"text/tabwriter"
 
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/cmd/internal/program"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/configdir"
-	"github.com/futago/futago/repository"
 )
 
 type exportCmd struct {

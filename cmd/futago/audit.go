@@ -7,9 +7,9 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 )
 
 type auditCmd struct {

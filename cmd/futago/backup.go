@@ -13,10 +13,10 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/backup"
 	"github.com/futago/futago/cmd/internal/program"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/recovery/backup"
 	"github.com/futago/futago/internal/text/textfile"
 )
 

@@ -3,7 +3,7 @@ package main
 import (
 	"fmt"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // budgetUse is the status line on what the configuration takes. Steps matter only near their limits.

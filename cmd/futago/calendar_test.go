@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // TestCalendarExamples tries what people copy from the handbook.

@@ -11,12 +11,12 @@ import (
 
 	"github.com/futago/futago/cmd/internal/agentcmd"
 	"github.com/futago/futago/cmd/internal/program"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/metric/dashboard"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/version"
 )
 
 // globals are the flags of every command that talks to a manager.

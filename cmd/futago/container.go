@@ -15,11 +15,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/account"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/access/password"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/textfile"
 )
 

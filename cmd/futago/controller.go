@@ -3,9 +3,9 @@ package main
 import (
 	"errors"
 
-	"github.com/futago/futago/controller"
+	"github.com/futago/futago/internal/controller"
+	"github.com/futago/futago/internal/host/memlimit"
 	"github.com/futago/futago/internal/host/runstate"
-	"github.com/futago/futago/memlimit"
 )
 
 type controllerCmd struct {

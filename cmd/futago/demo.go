@@ -3,7 +3,7 @@ package main
 import (
 	"time"
 
-	"github.com/futago/futago/demo"
+	"github.com/futago/futago/internal/demo"
 )
 
 type demoCmd struct {

@@ -12,13 +12,13 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/cmd/internal/program"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/diag"
-	"github.com/futago/futago/diary"
-	"github.com/futago/futago/internal/failover/nodehost"
+	"github.com/futago/futago/internal/cluster/supportbundle"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/failover/host/nodehost"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/host/processlog"
 )
 
 type diagCmd struct {

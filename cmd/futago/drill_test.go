@@ -7,8 +7,8 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/drill"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/drill"
 )
 
 func TestFailedDrillNamesItsCause(t *testing.T) {

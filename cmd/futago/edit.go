@@ -18,16 +18,16 @@ import (
 	"github.com/alecthomas/kong"
 	"golang.org/x/term"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/mergepatch"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/text/textfile"
-	"github.com/futago/futago/yamljson"
 )
 
 type (

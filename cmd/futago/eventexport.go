@@ -6,11 +6,11 @@ import (
 	"slices"
 	"text/tabwriter"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/warning"
-	"github.com/futago/futago/internal/trap/trapview"
 )
 
 // export writes every event of a search, oldest first. It ends with the newest at its start.

@@ -9,10 +9,10 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert/eventnote"
-	"github.com/futago/futago/internal/trap/trapview"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 )
 
 const eventNotesPath = "/api/v1/event-notes"

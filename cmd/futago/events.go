@@ -10,15 +10,15 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/cmd/internal/program"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/event/late"
+	"github.com/futago/futago/internal/event/trapview"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/text/textfile"
-	"github.com/futago/futago/internal/trap/late"
-	"github.com/futago/futago/internal/trap/trapview"
 )
 
 type eventsCmd struct {

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"text/tabwriter"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/trap/volume"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/event/volume"
+	"github.com/futago/futago/internal/futago"
 )
 
 type eventSendersCmd struct {

@@ -11,10 +11,10 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

@@ -12,15 +12,15 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/cmd/internal/program"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/local"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/controller/local"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/failover/nodehost"
-	"github.com/futago/futago/memlimit"
-	"github.com/futago/futago/monitor/fileserver"
+	"github.com/futago/futago/internal/failover/host/fileserver"
+	"github.com/futago/futago/internal/failover/host/nodehost"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/host/memlimit"
 )
 
 // monitorCmd is sambamon or nfsmon, whose options are older than this program.

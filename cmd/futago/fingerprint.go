@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/enrol"
 )
 
 // localFingerprint returns that of the cluster in a data directory, or "" if it cannot be read.

@@ -5,11 +5,11 @@ import (
 	"net/netip"
 	"os"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/grouplink"
-	"github.com/futago/futago/internal/failover/nodehost"
+	"github.com/futago/futago/internal/failover/host/nodehost"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/firewall"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 )

@@ -8,8 +8,8 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/cluster/enrol"
 	agentfleet "github.com/futago/futago/internal/run/fleet"
 )
 

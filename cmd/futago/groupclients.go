@@ -3,8 +3,8 @@ package main
 import (
 	"net/netip"
 
-	"github.com/futago/futago/controller/tickle"
-	"github.com/futago/futago/memlimit"
+	"github.com/futago/futago/internal/controller/tickle"
+	"github.com/futago/futago/internal/host/memlimit"
 )
 
 // groupsClientsCmd is for resources of groups.

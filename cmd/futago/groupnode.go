@@ -12,13 +12,13 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/groups/host"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/failover/nodehost"
+	"github.com/futago/futago/internal/failover/host"
+	"github.com/futago/futago/internal/failover/host/nodehost"
 	"github.com/futago/futago/internal/failover/reset"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/effect"
 )
 

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // TestGroupExamples tries what people copy from the handbook.

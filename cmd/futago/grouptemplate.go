@@ -3,8 +3,8 @@ package main
 import (
 	"net/netip"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/template"
+	"github.com/futago/futago/internal/failover/template"
+	"github.com/futago/futago/internal/futago"
 )
 
 // groupsTemplateCmd has a flag for each of [template.Values].

@@ -11,11 +11,11 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/cluster/link"
 	"github.com/futago/futago/internal/failover/guest"
 	guesthost "github.com/futago/futago/internal/failover/guest/listener"
 	"github.com/futago/futago/internal/failover/guest/qemu"
+	"github.com/futago/futago/internal/futago"
 )
 
 // reportGuests sends the leader a report of this host's guests.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/cmd/internal/program"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/human"
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/version"
 )
 
 // helpGroups arranges the top-level commands by task.

@@ -13,11 +13,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/manager"
-	"github.com/futago/futago/manager/forecast"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
+	"github.com/futago/futago/internal/recovery/forecast"
 )
 
 // past is a manager that has a history of switches, and stands still.

@@ -8,14 +8,14 @@ import (
 	"path/filepath"
 	"text/tabwriter"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/site/importer/prometheus"
-	"github.com/futago/futago/repository"
-	"github.com/futago/futago/yamljson"
 )
 
 type importCmd struct {

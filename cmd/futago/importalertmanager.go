@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/site/importer"
 	"github.com/futago/futago/internal/site/importer/alertmanager"

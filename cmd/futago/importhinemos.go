@@ -13,14 +13,14 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/site/importer"
 	"github.com/futago/futago/internal/site/importer/hinemos"
-	"github.com/futago/futago/repository"
 )
 
 type importHinemosCmd struct {

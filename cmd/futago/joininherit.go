@@ -8,8 +8,8 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/text/textfile"
 )
 

@@ -6,7 +6,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/replica/keyring"
 )
 

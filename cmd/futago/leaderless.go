@@ -3,8 +3,8 @@ package main
 import (
 	"fmt"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 )
 
 // warnIfLeaderless qualifies a list that only a leader keeps current.

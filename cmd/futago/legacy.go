@@ -4,9 +4,9 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/version"
 )
 
 // unknownRouteAdvice is how earlier releases mark the reply to a route that they lack. It has no fact.

@@ -21,11 +21,11 @@ import (
 	"github.com/alecthomas/kong"
 	"golang.org/x/term"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/cluster/enrol"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/cluster/enrol"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // fingerprint is a flag's value in base64url, so it can begin with a hyphen.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestEvacuation_FailsUnlessMovableGroupsRunElsewhere(t *testing.T) {

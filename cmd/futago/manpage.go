@@ -7,7 +7,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/futago/futago/cmd/internal/program"
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/version"
 )
 
 // roff escapes one line of text. The zero-width prefix keeps it from being read as a request.

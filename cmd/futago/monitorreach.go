@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/configdir"
-	"github.com/futago/futago/repository"
 )
 
 const (

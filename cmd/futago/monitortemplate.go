@@ -9,12 +9,12 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/repository"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 type templatesCmd struct {

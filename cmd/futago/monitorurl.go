@@ -1,8 +1,8 @@
 package main
 
 import (
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/site/display"
 )

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"text/tabwriter"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/cmd/internal/agentcmd"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // Without a verb, these nouns show one object in the singular, and list in the plural.

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource/warning"

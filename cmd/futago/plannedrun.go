@@ -9,10 +9,10 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/runfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/text/textfile"
 )

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/runfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestMovedRunHasOneZone(t *testing.T) {

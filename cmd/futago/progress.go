@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 )
 

@@ -11,7 +11,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
 )
 
 // queryTimeout outlasts the manager's limits: 5 s in the queue and 20 s of evaluation.

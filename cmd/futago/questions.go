@@ -11,9 +11,9 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/cmd/internal/program"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 )
 
 // complete has the person at the terminal answer what the unit asks. Whoever gives some

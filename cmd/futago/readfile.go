@@ -7,11 +7,11 @@ import (
 	"os"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/resource/readonly"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/configdir"
-	"github.com/futago/futago/yamljson"
 )
 
 // readLimited reads a file, or standard input for "-". It rejects an oversized one before

@@ -11,11 +11,11 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/manager/recovery"
-	"github.com/futago/futago/manager/repair"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/repair"
+	"github.com/futago/futago/internal/recovery/diagnosis"
 )
 
 // service is the unit of systemd that runs a host by the configuration in its usual place.

@@ -16,7 +16,7 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 
 	"github.com/futago/futago/cmd/internal/program"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/site/reference"
 )
 

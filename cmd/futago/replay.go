@@ -5,7 +5,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago/replay"
+	"github.com/futago/futago/internal/recovery/replay"
 )
 
 type replayCmd struct {

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/repository"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 const (

@@ -9,17 +9,17 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/reference"
 	"github.com/futago/futago/internal/text/lazy"
-	"github.com/futago/futago/yamljson"
 )
 
 // kindCmd is the command of a declared kind. Its field in the tree needs the tag

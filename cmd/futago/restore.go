@@ -8,13 +8,13 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/backup"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/groups/host"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/failover/host"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
+	"github.com/futago/futago/internal/recovery/backup"
 	losthistory "github.com/futago/futago/internal/replica/lost"
-	"github.com/futago/futago/manager"
 )
 
 type restoreCmd struct {

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 func TestRestoreWarnsOfRenaming(t *testing.T) {

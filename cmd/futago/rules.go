@@ -9,10 +9,10 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // ruleCmds are the commands of event rules.

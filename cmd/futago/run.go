@@ -19,11 +19,11 @@ import (
 	"github.com/alecthomas/kong"
 	"golang.org/x/term"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/bytetext"
+	"github.com/futago/futago/internal/text/wincmd"
 )
 
 type runCmd struct {

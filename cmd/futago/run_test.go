@@ -15,9 +15,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
 )
 
 // fleet is a manager whose nodes end runs in a way that the test has chosen.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/run/unixscript"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/unixscript"
 )
 
 // maxInput is what --stdin sends, in bytes. Encoded, it fits in a script.

@@ -7,12 +7,12 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/event/dropped"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/failover/selfcheck"
-	"github.com/futago/futago/internal/trap/dropped"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // survives says what each redundancy word means.

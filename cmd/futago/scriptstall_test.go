@@ -14,9 +14,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/manager"
 )
 
 const (

@@ -6,10 +6,10 @@ import (
 	"os"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/repair"
 	losthistory "github.com/futago/futago/internal/replica/lost"
-	"github.com/futago/futago/manager/repair"
 )
 
 type seizeCmd struct {

@@ -6,11 +6,11 @@ import (
 	"net/http"
 	"text/tabwriter"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/text/textfile"
-	"github.com/futago/futago/yamljson"
 )
 
 const settingsPath = "/api/v1/settings/intake"

@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // withRevision returns the context and the body of the request that replaces the settings at a path.

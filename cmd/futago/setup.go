@@ -22,12 +22,12 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/account"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/config"
-	floatingaddress "github.com/futago/futago/controller/address"
-	"github.com/futago/futago/internal/failover/nodehost"
+	"github.com/futago/futago/internal/access/password"
+	"github.com/futago/futago/internal/config"
+	floatingaddress "github.com/futago/futago/internal/controller/address"
+	"github.com/futago/futago/internal/failover/host/nodehost"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/text/textfile"
 )

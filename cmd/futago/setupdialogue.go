@@ -12,9 +12,9 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/account"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/access/password"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 )
 

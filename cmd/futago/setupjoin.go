@@ -14,10 +14,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/cluster/enrol"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/textfile"
 )
 

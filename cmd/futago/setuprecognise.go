@@ -10,11 +10,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/cluster/single"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/fence/rule"
-	"github.com/futago/futago/internal/failover/single"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 )
 

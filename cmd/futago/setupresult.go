@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/failover/single"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/cluster/single"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/effect"
 )
 

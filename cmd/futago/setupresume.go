@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/effect"
 )
 

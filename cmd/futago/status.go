@@ -9,12 +9,12 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/controller/local"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/cluster/single"
+	"github.com/futago/futago/internal/controller/local"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/failover/fence/rule"
-	"github.com/futago/futago/internal/failover/single"
+	"github.com/futago/futago/internal/futago"
 )
 
 type statusCmd struct {

@@ -14,12 +14,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/test/storedsite"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/manager"
 )
 
 // TestStoredSites starts the site of each release with this build, and then restores its backup.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"text/tabwriter"
 
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource/effect"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestPlanFoldsOnlyEqualStarts(t *testing.T) {

@@ -5,10 +5,10 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
-	"github.com/futago/futago/triggers"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/trigger"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // TestTriggerExamples tries what people copy from the handbook.

@@ -3,8 +3,8 @@ package main
 import (
 	"net/url"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/text/human"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/host/runstate"
 	"github.com/futago/futago/raftfsm/thirdvote/witness"
 )

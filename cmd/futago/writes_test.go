@@ -19,11 +19,11 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/manager"
-	"github.com/futago/futago/yamljson"
 )
 
 // oneWrite has the arguments of the commands that change something. The verbs set, edit and

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // roster is all agents, the worst first, made for many pages.

@@ -12,15 +12,15 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/eventrule/packs"
+	"github.com/futago/futago/internal/event/community"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/timeline"
-	"github.com/futago/futago/internal/trap/community"
-	"github.com/futago/futago/internal/trap/trapview"
 )
 
 // alertBody is one alert, with as much of its context as the reader may see.

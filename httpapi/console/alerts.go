@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 )
 
 var errNoAlerts error = futago.Errorf(futago.CodeNotFound, "this server has no alerts")

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"strconv"
 
-	"github.com/futago/futago"
 	audit "github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/futago"
 )
 
 type auditBody struct {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 )
 
 func (c *console) calendarsPage(w http.ResponseWriter, r *http.Request, who Caller) error {

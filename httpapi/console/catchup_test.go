@@ -7,8 +7,8 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // lagging is a standby that has an object only once it has caught up.

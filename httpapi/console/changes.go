@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A live page holds one stream that says when a part is worth fetching again.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"net/url"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/internal/text/charset"
 )

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"unicode/utf8"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/enrol"
+	"github.com/futago/futago/internal/futago"
 )
 
 // forecaster and clusterOperator are optional parts of Backend and Changes.

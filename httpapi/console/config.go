@@ -10,7 +10,7 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"

@@ -10,12 +10,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/kinds/forms"
-	"github.com/futago/futago/yamljson"
 )
 
 // hasYAML reports whether a kind's form has a YAML tab. The conversion would mask the secrets

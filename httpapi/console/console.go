@@ -18,20 +18,20 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/encoding"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/display"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/site/situation"
-	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/internal/text/lazy"
-	"github.com/futago/futago/repository"
 )
 
 // Backend is what the pages read. It is a part of the API's.

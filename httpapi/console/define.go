@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // definition is a job of a unit in words.

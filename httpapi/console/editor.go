@@ -11,9 +11,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/diff"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/text/errplace"
-	"github.com/futago/futago/yamljson"
 )
 
 // maxDraft bounds a request of the editor, in bytes.

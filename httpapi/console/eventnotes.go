@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"strconv"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventnote"
-	"github.com/futago/futago/internal/trap/community"
+	"github.com/futago/futago/internal/event/community"
+	"github.com/futago/futago/internal/futago"
 )
 
 // mayNote reports whether the caller gets the form that confirms events.

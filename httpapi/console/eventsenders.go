@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/internal/trap/volume"
+	"github.com/futago/futago/internal/event/volume"
+	"github.com/futago/futago/internal/futago"
 )
 
 // listedSenders is how many senders the page shows for each period.

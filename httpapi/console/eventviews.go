@@ -9,13 +9,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/event/community"
+	"github.com/futago/futago/internal/event/outline"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/text/lazy"
-	"github.com/futago/futago/internal/trap/community"
-	"github.com/futago/futago/internal/trap/outline"
-	"github.com/futago/futago/internal/trap/trapview"
 )
 
 // The histogram and the CSV file cover the newest events of a search, up to these limits.

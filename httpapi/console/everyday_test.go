@@ -7,12 +7,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
 	audit "github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/fact/jobfact"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/timeline"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/dashboard"
 	"github.com/futago/futago/internal/replica/samples"
 )

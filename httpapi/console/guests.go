@@ -3,7 +3,7 @@ package console
 import (
 	"net/http"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func (c *console) guestsPage(w http.ResponseWriter, r *http.Request, who Caller) error {

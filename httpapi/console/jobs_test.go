@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestChainsDoNotCross(t *testing.T) {

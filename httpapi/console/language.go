@@ -12,9 +12,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	ja "github.com/futago/futago/internal/fact/japanese"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 )
 

@@ -11,10 +11,10 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventnote"
-	"github.com/futago/futago/internal/trap/late"
-	"github.com/futago/futago/internal/trap/trapview"
+	"github.com/futago/futago/internal/event/late"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 )
 
 // pageSize is how many events a page of the console shows.

@@ -11,11 +11,11 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/site/situation"
-	"github.com/futago/futago/internal/site/subject"
 )
 
 // Limits of a monitor's page.

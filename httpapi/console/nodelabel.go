@@ -1,6 +1,6 @@
 package console
 
-import "github.com/futago/futago"
+import "github.com/futago/futago/internal/futago"
 
 // nodeLabel is what the template node-name shows of a node.
 type nodeLabel struct {

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/kinds/forms"
 	"github.com/futago/futago/internal/site/situation"
 	"github.com/futago/futago/internal/text/lazy"

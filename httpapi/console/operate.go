@@ -11,8 +11,8 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/jobs"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/engine"
 )
 
 // choice is something that a person can do to a job now.

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/internal/site/situation"

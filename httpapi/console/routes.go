@@ -4,9 +4,9 @@ import (
 	"net/http"
 	"sync"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // route is a page, a part of one or a form, with the permission that a custom role needs for it.

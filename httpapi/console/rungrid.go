@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // maxGridReads is the number of jobs and runs after which a grid reads no older session.

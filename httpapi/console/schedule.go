@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/runfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 )
 

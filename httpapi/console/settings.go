@@ -3,7 +3,7 @@ package console
 import (
 	"net/http"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // setting presents a kind that has a form. Nav is its entry in the sidebar, unless that is Settings.

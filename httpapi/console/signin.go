@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // formTimeout bounds how long a client may take to send it.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // State is how far something has come, for people: a word, and its look as a CSS class.

@@ -4,10 +4,10 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/dropped"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
-	"github.com/futago/futago/internal/trap/dropped"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // statusBody is the state of the cluster.

@@ -13,8 +13,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
 	ja "github.com/futago/futago/internal/fact/japanese"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/textfile"
 )
 

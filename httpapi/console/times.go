@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/text/textfile"
 )
 

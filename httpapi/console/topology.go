@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
 )
 
 // topology is a node's place among the dependencies.

@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"net/http"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	ja "github.com/futago/futago/internal/fact/japanese"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Limits of one request to translate.

@@ -4,9 +4,9 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 const previewedStarts = 5

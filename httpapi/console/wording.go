@@ -4,9 +4,9 @@ import (
 	"html/template"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // prose shows a description or comment on one line.

@@ -7,8 +7,8 @@ import (
 	"iter"
 	"path/filepath"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/generate"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/store"
 )
 

@@ -11,11 +11,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/integration/report"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 )
 
 // cost is what storing one message takes, on both hosts together. Stored is for one database.

@@ -15,11 +15,11 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/generate"
-	"github.com/futago/futago/manager"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
 )
 
 // The processes' addresses: all of 127.0.0.0/8 is this host.

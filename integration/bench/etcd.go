@@ -17,8 +17,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/report"
+	"github.com/futago/futago/internal/client"
 )
 
 const (

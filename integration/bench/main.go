@@ -19,15 +19,15 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/controller"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/integration/report"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/controller"
+	"github.com/futago/futago/internal/controller/supervise"
+	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/host/memlimit"
 	"github.com/futago/futago/internal/host/runstate"
-	"github.com/futago/futago/manager"
-	"github.com/futago/futago/memlimit"
+	"github.com/futago/futago/internal/manager"
 )
 
 // options are what the command line says.

@@ -8,11 +8,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/integration/report"
 	"github.com/futago/futago/integration/simagent"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 )
 
 // wideResult is one job on many nodes, in milliseconds from the request that starts its

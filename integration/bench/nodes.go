@@ -11,9 +11,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/report"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 )
 
 // usualNodes is the size of a large site. The suite also measures ten times as many.

@@ -10,11 +10,11 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/integration/report"
 	"github.com/futago/futago/integration/simagent"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 )
 
 // ordersResult is a stream of orders, each on a node of its own. Times count from when the

@@ -16,8 +16,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/generate"
+	"github.com/futago/futago/internal/futago"
 )
 
 // The peer's load and how long it may take to store it.

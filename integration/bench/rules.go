@@ -12,10 +12,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/client"
 )
 
 const (

@@ -14,9 +14,9 @@ import (
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/report"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

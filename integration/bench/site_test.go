@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/simagent"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestMain(m *testing.M) {

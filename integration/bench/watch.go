@@ -9,7 +9,7 @@ import (
 
 	_ "modernc.org/sqlite" // the managers' databases, read beside them
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // database looks into a running manager's database from outside: what can be

@@ -8,9 +8,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 )
 
 var (

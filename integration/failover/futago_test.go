@@ -11,12 +11,12 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/sampler"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/controller/local"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Faults of Futago's own.

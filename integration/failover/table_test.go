@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/report"
+	"github.com/futago/futago/internal/config"
 )
 
 // row is one fault done to one pair, again and again.

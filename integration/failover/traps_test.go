@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/sampler"
+	"github.com/futago/futago/internal/futago"
 )
 
 // trapRate is how many numbered traps go to both managers in a second.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // AuditConfig says by which rules the managers judged.

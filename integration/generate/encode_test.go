@@ -10,8 +10,8 @@ import (
 
 	"github.com/gosnmp/gosnmp"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/syslog"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/syslog"
 )
 
 var testUser = SNMPUser{Name: "ops", Auth: "SHA-256", AuthPass: "auth pass phrase", PrivPass: "priv pass phrase"}

@@ -20,9 +20,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/snmptrap"
-	"github.com/futago/futago/intake/syslog"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/snmptrap"
+	"github.com/futago/futago/internal/intake/syslog"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

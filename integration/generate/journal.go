@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Outcome is the fate of one copy as far as its sender knows.

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/futago"
 )
 
 var _ generate.Network = (*lab.Host)(nil)

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Flavour is a kind of trap in one of its shapes and transports.

@@ -17,11 +17,11 @@ import (
 	"go.uber.org/goleak"
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/watch"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/nfs"
 	"github.com/futago/futago/integration/samba"
+	"github.com/futago/futago/internal/failover/host/monitor"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 )
 

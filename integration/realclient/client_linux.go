@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Receiver is where a manager receives, as a client sees it. Only what a

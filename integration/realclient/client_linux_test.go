@@ -25,11 +25,11 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/snmptrap"
-	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/realclient"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/snmptrap"
+	"github.com/futago/futago/internal/intake/syslog"
 	"github.com/futago/futago/internal/test/tier"
 )
 

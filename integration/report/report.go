@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // Suite is one JSON file of results.

@@ -11,9 +11,9 @@ import (
 	"github.com/pelletier/go-toml/v2"
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/journal"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 )
 
 // What the commands of agents find in their environment.

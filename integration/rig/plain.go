@@ -3,7 +3,7 @@ package rig
 import (
 	"encoding/json"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // plain writes settings with their secrets in the clear, as an operator sends

@@ -21,16 +21,16 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/room"
 	"github.com/futago/futago/integration/samba"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/controller/local"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/manager"
 )
 
 // Rig is one cluster on one lab.

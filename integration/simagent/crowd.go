@@ -11,11 +11,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/polls"
 	"github.com/futago/futago/agent/runs"
 	"github.com/futago/futago/agent/uplink"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Manner is how an agent hears of orders.

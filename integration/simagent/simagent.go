@@ -20,9 +20,9 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/cluster/enrol"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Agent is one agent. Its calls are safe for concurrent use, Renew apart.

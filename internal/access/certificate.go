@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/lazy"
 )

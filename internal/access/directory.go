@@ -15,8 +15,8 @@ import (
 
 	"github.com/go-ldap/ldap/v3"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/host/trust"
 	"github.com/futago/futago/internal/replica/record"

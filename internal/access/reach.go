@@ -6,8 +6,8 @@ import (
 	"path"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 )
 
 // HasUnit reports whether a job unit is within the role's limits.

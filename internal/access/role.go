@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 )

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/retention"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // MaxRoles bounds the custom roles of one account.

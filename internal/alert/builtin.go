@@ -1,9 +1,9 @@
 package alert
 
 import (
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // CalendarExpiry is the alert of a calendar that is in use and ends. Its key is the calendar.

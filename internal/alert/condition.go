@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // PartCondition is a fault of one part of a device, which several kinds of event or a poll can report. The alerts of one

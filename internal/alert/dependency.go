@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // cause is a fault that a dependency says is behind other alerts.

@@ -3,7 +3,7 @@ package alert
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // closeUnsignalled ends an alert although its source has not asked for that: it has expired, or

@@ -3,9 +3,9 @@ package alert
 import (
 	"context"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/repository"
 )
 
 // PingEverywhere gives each node the one check ping.

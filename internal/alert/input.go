@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
 )
 

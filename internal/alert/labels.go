@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/text/credential"
-	"github.com/futago/futago/repository"
 )
 
 // The labels that Futago gives an alert which has none from Prometheus.

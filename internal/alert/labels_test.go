@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/promalert"
-	"github.com/futago/futago/repository"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // post sends alerts as Prometheus does, each written as "alertname=A,team=ops". One that starts with "-" has ended.

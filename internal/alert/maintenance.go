@@ -1,8 +1,8 @@
 package alert
 
 import (
-	"github.com/futago/futago"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 )
 
 // Maintenance returns the silence as a maintenance window of whole monitors. It returns nil

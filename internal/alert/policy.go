@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 )
 
 // Config is the configuration that decides who is notified.

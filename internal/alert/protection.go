@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/calendar"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/repository"
 )
 
 // Protection is a rule that delays an alert's messages, or its end.

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/repository"
 )
 
 // The limits are too large for a simulated cluster, so these two stories use only the state machine.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/repository"
 )
 
 // Query selects alerts.

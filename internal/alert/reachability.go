@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 )
 
 // Check is a monitor that runs on a node.

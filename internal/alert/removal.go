@@ -3,9 +3,9 @@ package alert
 import (
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 )
 
 // followNode closes the alert of a node that was removed, whatever raised it. An alert of an

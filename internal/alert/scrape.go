@@ -3,9 +3,9 @@ package alert
 import (
 	"maps"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/repository"
 )
 
 // Target is an exporter, with the node and labels of its series up.

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record/recordtest"
-	"github.com/futago/futago/repository"
 )
 
 var workStart = time.Date(2027, 1, 4, 8, 0, 0, 0, time.UTC)

@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // horizon is how far ahead a change is looked for.

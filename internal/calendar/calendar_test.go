@@ -11,8 +11,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 )
 
 func TestClock(t *testing.T) {

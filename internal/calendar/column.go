@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // column is a set of small numbers as a column of a crontab has it: "*", "1,15",

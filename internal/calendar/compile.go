@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 )
 
 // maxParts bounds the rules of a calendar with their days and hours, and so the work

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestCron_SpecialDays(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 )
 
 // What follows is slow and obvious: it goes from the texts' meaning to the days, one day

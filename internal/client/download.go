@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // problemTrailer is where a manager says why it gave a download up.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // EventsPath lists events; a single one is below it.

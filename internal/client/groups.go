@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // GroupsPath lists the failover groups; a single one is below it, by its name. GroupHostsPath

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // JobsPath lists the units of jobs, and SessionsPath their sessions; a single one is below

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 )
 
 // order lists each manager once, starting with the one that last served in another's place.

@@ -5,7 +5,7 @@ import (
 	"net/http/httptrace"
 	"sync/atomic"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // CutOff reports whether the client lost the managers after a change succeeded.

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // TriggersPath lists the triggers; a single one is below it, by its name.

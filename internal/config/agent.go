@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Agent is the content of agent.toml, the configuration of a monitored host. An empty one

@@ -4,7 +4,7 @@ import (
 	"net"
 	"net/netip"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // ControllerConfig is about the process that supervises this host's manager.

@@ -3,7 +3,7 @@ package config
 import (
 	"path/filepath"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // GroupsConfig is about the failover groups on this host.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // ByteSize is a number of bytes, written like "256MiB" or as a plain number.

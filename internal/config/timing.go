@@ -3,7 +3,7 @@ package config
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Profile names a set of timers for one kind of site, and the promise that it makes.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestTiming_Profiles(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // unitless returns the key of a duration that was written as a bare number, which TOML

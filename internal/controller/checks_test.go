@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/address"
+	"github.com/futago/futago/internal/controller/address"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Another host that has a floating address is no reason to lead elsewhere; what else is

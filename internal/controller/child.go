@@ -11,11 +11,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/peer"
-	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/controller/peer"
+	"github.com/futago/futago/internal/controller/supervise"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 	"github.com/futago/futago/internal/host/runstate"
 )
 

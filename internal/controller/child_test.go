@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/controller/supervise"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // A write that does not end kills the manager; one that went on while the controller

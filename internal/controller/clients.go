@@ -5,7 +5,7 @@ import (
 	"net"
 	"strconv"
 
-	"github.com/futago/futago/controller/tickle"
+	"github.com/futago/futago/internal/controller/tickle"
 )
 
 // newTickler tells the clients of the addresses when they come here.

@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/controller/supervise"
 )
 
 // runtimeAbort is the exit status of a Go program after a panic or a failed allocation.

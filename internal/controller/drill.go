@@ -1,8 +1,8 @@
 package controller
 
 import (
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // drill strikes the manager process, so that an admin of the cluster sees the other one

@@ -1,9 +1,9 @@
 package controller
 
 import (
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/peer"
-	"github.com/futago/futago/controller/tickle"
+	"github.com/futago/futago/internal/controller/peer"
+	"github.com/futago/futago/internal/controller/tickle"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // handler answers the other controller.

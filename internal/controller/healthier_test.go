@@ -3,8 +3,8 @@ package controller
 import (
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/peer"
+	"github.com/futago/futago/internal/controller/peer"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestIsHealthier(t *testing.T) {

@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/address"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/controller/address"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // routeMemory is how long after its release a route may still lead here, because the next leader's take has failed.

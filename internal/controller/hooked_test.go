@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/address"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/controller/address"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 type answeringKernel struct{ kernel }

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // lapseInterval is the least time between two events about an expired lease.

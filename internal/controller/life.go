@@ -7,11 +7,11 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/kmsg"
-	"github.com/futago/futago/controller/notify"
-	"github.com/futago/futago/controller/watchdog"
-	"github.com/futago/futago/diary"
+	"github.com/futago/futago/internal/controller/notify"
+	"github.com/futago/futago/internal/controller/watchdog"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/kmsg"
+	"github.com/futago/futago/internal/host/processlog"
 )
 
 // watchdogTimeout is after how long without a controller the hardware restarts the host.

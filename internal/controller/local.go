@@ -9,7 +9,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/futago/futago/controller/local"
+	"github.com/futago/futago/internal/controller/local"
 )
 
 // localPatience bounds how long a request may take to come in.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/vishvananda/netlink"
 
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/health"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/selfcheck"
+	"github.com/futago/futago/internal/host/health"
 )
 
 // OutsideCheck returns a controller's check of the network for the node of a pair, which has no controller.

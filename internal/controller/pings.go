@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/probes/icmp"
 )
 

@@ -11,11 +11,11 @@ import (
 	"strconv"
 	"syscall"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/local"
-	"github.com/futago/futago/controller/supervise"
-	"github.com/futago/futago/diary"
+	"github.com/futago/futago/internal/controller/local"
+	"github.com/futago/futago/internal/controller/supervise"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/host/processlog"
 )
 
 // startProcess starts a manager as a process of this program, without rights of its own.

@@ -7,10 +7,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/lease"
-	"github.com/futago/futago/controller/peer"
+	"github.com/futago/futago/internal/controller/lease"
+	"github.com/futago/futago/internal/controller/peer"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // addresses are the floating ones on this host, see [address.Holder].

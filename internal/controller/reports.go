@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // reportLimit bounds the reports that wait for a manager.

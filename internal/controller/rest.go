@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // ErrReplaced says that the data directory has another identity than it had at the

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 func TestChild_SlowIsNotDead(t *testing.T) {

@@ -10,11 +10,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/health"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/selfcheck"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/dial"
+	"github.com/futago/futago/internal/host/health"
 )
 
 // selfChecks are this host's looks at its network and its name resolution.

@@ -13,7 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/selfcheck"
 )
 

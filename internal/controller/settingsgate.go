@@ -5,9 +5,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/forward"
-	"github.com/futago/futago/intake/stream"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/forward"
+	"github.com/futago/futago/internal/intake/stream"
 	"github.com/futago/futago/raftfsm/command"
 )
 

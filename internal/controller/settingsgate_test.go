@@ -5,8 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/forward"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/forward"
 	"github.com/futago/futago/raftfsm/command"
 )
 

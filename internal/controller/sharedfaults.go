@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago/controller/peer"
+	"github.com/futago/futago/internal/controller/peer"
 )
 
 // sharedFaults are the checks that failed on both hosts while they were in contact. Such a check

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago/controller/peer"
+	"github.com/futago/futago/internal/controller/peer"
 )
 
 func TestSharedFaults(t *testing.T) {

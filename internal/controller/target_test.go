@@ -11,8 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago/health"
 	"github.com/futago/futago/internal/failover/selfcheck"
+	"github.com/futago/futago/internal/host/health"
 )
 
 // linkFault is what a simulated link does to pings.

@@ -7,12 +7,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/intake/forward"
-	"github.com/futago/futago/intake/stream"
-	"github.com/futago/futago/internal/trap/trapblock"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/forward"
+	"github.com/futago/futago/internal/intake/stream"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -7,9 +7,9 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/manager"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
 )
 
 // ask talks to manager a over its local socket.

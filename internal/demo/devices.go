@@ -8,8 +8,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device/simulator"
 	"github.com/futago/futago/internal/monitoring/discovery"

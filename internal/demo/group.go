@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // The failover group serves a page. A floating address needs root, so both hosts

@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // environment leaves out the variables that would point a command at another cluster.

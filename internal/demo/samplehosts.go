@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent"
 	"github.com/futago/futago/agent/polls"
 	"github.com/futago/futago/agent/uplink"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/run/capability"
 )

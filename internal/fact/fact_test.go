@@ -13,16 +13,16 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	_ "github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	_ "github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/fact/japanese"
 	_ "github.com/futago/futago/internal/fact/jobfact"
-	_ "github.com/futago/futago/internal/fact/owed"
 	_ "github.com/futago/futago/internal/fact/runfact"
+	_ "github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 var example = fact.Declare(fact.Kind{

@@ -3,7 +3,7 @@ package fact
 import (
 	"cmp"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // releasedWording has, by code, the sentences that are a stored format below cluster version 4.

@@ -3,7 +3,7 @@ package fact
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/internal/text/lazy"
 )

@@ -3,7 +3,7 @@ package futago_test
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestOutputPlace(t *testing.T) {

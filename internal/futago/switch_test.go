@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func ms(n float64) futago.Duration { return futago.Duration(n * float64(time.Millisecond)) }

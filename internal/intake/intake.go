@@ -15,16 +15,16 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/intake/customtrap"
-	"github.com/futago/futago/intake/forward"
-	"github.com/futago/futago/intake/snmptrap"
-	"github.com/futago/futago/intake/spool"
-	"github.com/futago/futago/intake/syslog"
-	"github.com/futago/futago/intake/udp"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/reserve"
+	"github.com/futago/futago/internal/intake/customtrap"
+	"github.com/futago/futago/internal/intake/forward"
+	"github.com/futago/futago/internal/intake/snmptrap"
+	"github.com/futago/futago/internal/intake/spool"
+	"github.com/futago/futago/internal/intake/syslog"
+	"github.com/futago/futago/internal/intake/udp"
 	"github.com/futago/futago/raftfsm/command"
 )
 

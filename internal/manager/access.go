@@ -3,9 +3,9 @@ package manager
 import (
 	"context"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/futago"
 )
 
 // checkBindingEdit keeps an operator from editing a binding approval away.

@@ -13,13 +13,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/cluster/enrol"
-	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/cluster/member"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/failover/selfcheck"
+	"github.com/futago/futago/internal/futago"
 )
 
 // peerAddresses is where a member announces that its own addresses have changed.

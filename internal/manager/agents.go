@@ -9,12 +9,12 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/unsaferules"
 	"github.com/futago/futago/internal/run/capability"
-	"github.com/futago/futago/manager/agents"
+	"github.com/futago/futago/internal/run/server/agents"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/rulesoff"
 )
 
 func (m *Manager) openAgents() (err error) {

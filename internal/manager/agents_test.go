@@ -13,11 +13,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/polls"
 	"github.com/futago/futago/agent/uplink"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/simagent"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 )
 

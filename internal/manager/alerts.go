@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/futago/futago/manager/internal/alerting"
+	"github.com/futago/futago/internal/alert/server/alerting"
 )
 
 // sessionKeyPurpose derives the key of the console's sessions, which also signs the links in messages.

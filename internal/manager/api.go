@@ -13,10 +13,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/httpapi/park"
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/version"
 )
 
 // SocketName is the unix socket in the data directory by which the operator of

@@ -7,10 +7,10 @@ import (
 	"io"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/backup"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/backup"
+	"github.com/futago/futago/internal/version"
 	"github.com/futago/futago/store"
-	"github.com/futago/futago/version"
 )
 
 // Backup streams this manager's database. Intake goes on; what is written

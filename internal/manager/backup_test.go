@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/backup"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
+	"github.com/futago/futago/internal/recovery/backup"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/manager"
 )
 
 const passphrase = "correct horse battery"

@@ -3,8 +3,8 @@ package manager
 import (
 	"net/netip"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/futago"
 )
 
 func (m *Manager) directorAddresses() (list []netip.Addr) {

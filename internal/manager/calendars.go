@@ -3,9 +3,9 @@ package manager
 import (
 	"context"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/kinds"
 )
 

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/test/tier"
 )

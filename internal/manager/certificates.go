@@ -8,7 +8,7 @@ import (
 
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // siteCertificates selects a configured certificate by the name that a client asks for.

@@ -4,9 +4,9 @@ import (
 	"net"
 	"net/netip"
 
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/alert/notify"
-	"github.com/futago/futago/manager/internal/alerting"
+	"github.com/futago/futago/internal/alert/server/alerting"
+	"github.com/futago/futago/internal/config"
 )
 
 // sender returns what sends notifications from this manager.

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/warning"
 )
 

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/clock"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/manager/internal/clock"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // hostClock reads the clock of a member's host.

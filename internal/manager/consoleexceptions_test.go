@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 )
 
 // TestConsoleExceptions sets, lists and undoes the exceptions of one host.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/futago/futago/agent"
 	"github.com/futago/futago/agent/identity"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 	"github.com/futago/futago/internal/site/kinds/forms"
 )

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/browsertest"
 )
 

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 )
 
 // TestConsoleNumbers compares the numbers of each page in the menu, and of the pages below

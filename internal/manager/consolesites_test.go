@@ -12,10 +12,10 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/browsertest"
 )
 

@@ -3,7 +3,7 @@ package manager_test
 import (
 	"fmt"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/browsertest"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/test/tier"
 )

@@ -13,9 +13,9 @@ import (
 	"github.com/pelletier/go-toml/v2"
 	"github.com/prometheus/common/expfmt"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/diag"
-	"github.com/futago/futago/diary"
+	"github.com/futago/futago/internal/cluster/supportbundle"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/processlog"
 )
 
 // Diag writes the archive about all members: their status and the merged time

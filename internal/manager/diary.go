@@ -10,10 +10,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/diary"
-	"github.com/futago/futago/groups/report"
-	"github.com/futago/futago/manager/internal/takeover"
+	"github.com/futago/futago/internal/failover/host/report"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/processlog"
+	"github.com/futago/futago/internal/recovery/server/takeover"
 )
 
 // What members ask each other for, beside Raft.

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/jobtext"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/manager/internal/remote"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/run/server/remote"
 )
 
 // doubts says where jobs of a unit would not run now, for nodes and agents may come later.

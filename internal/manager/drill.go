@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/governor"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/host/governor"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 func watchEndpoint() *task.View[*access.Endpoint] {

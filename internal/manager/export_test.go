@@ -5,16 +5,16 @@ import (
 	"errors"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/job/server/triggerrunner"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/manager/agents"
-	"github.com/futago/futago/manager/internal/triggerrunner"
+	"github.com/futago/futago/internal/run/server/agents"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/repository"
 )
 
 // RecordSwitch is recordSwitch, for tests of whole members.

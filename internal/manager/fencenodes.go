@@ -5,10 +5,10 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/manager/internal/fencing"
+	"github.com/futago/futago/internal/failover/server/fencing"
+	"github.com/futago/futago/internal/futago"
 )
 
 // ofNodes returns how the leader can fence each node that has a device.

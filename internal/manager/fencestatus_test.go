@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestFenceView(t *testing.T) {

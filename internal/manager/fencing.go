@@ -7,13 +7,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/failover/selfcheck"
+	"github.com/futago/futago/internal/failover/server/fencing"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/manager/internal/fencing"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/thirdvote/isolation"
 )
 

@@ -10,10 +10,10 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/runlog"
-	"github.com/futago/futago/manager/internal/runsecrets"
+	"github.com/futago/futago/internal/run/server/runsecrets"
 )
 
 // peerOutput is where the leader has the standby follow a run.

@@ -3,8 +3,8 @@ package manager
 import (
 	"context"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/manager/agents"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/run/server/agents"
 )
 
 // FileFound implements [agents.Runs].

@@ -3,10 +3,10 @@ package manager
 import (
 	"context"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/catalog"
 )
 
 // initialDocuments returns the configuration of a cluster that this manager creates.

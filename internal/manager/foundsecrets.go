@@ -5,7 +5,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // sealFound encrypts the secret values in a result, before it reaches the log.

@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/groups/report"
-	"github.com/futago/futago/manager/internal/coordinator"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/failover/host/report"
+	"github.com/futago/futago/internal/failover/server/coordinator"
+	"github.com/futago/futago/internal/futago"
 )
 
 var groupsQuery = leaderQuery[coordinator.Status]{report.Path, "the reports of groups",

@@ -10,14 +10,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/groups"
-	"github.com/futago/futago/groups/report"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/failover/host/report"
+	"github.com/futago/futago/internal/failover/placement"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/manager"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -8,14 +8,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/cluster/single"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/failover/single"
-	"github.com/futago/futago/manager/internal/coordinator"
+	"github.com/futago/futago/internal/failover/server/coordinator"
+	"github.com/futago/futago/internal/futago"
 )
 
 // placeGroups fills in what a status says of groups.

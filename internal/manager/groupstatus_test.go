@@ -4,9 +4,9 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestStatusReportsUnknownGroups(t *testing.T) {

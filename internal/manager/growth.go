@@ -6,9 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"

@@ -5,10 +5,10 @@ import (
 	"encoding/json"
 	"net/http"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/cluster/link"
 	"github.com/futago/futago/internal/failover/guest"
-	"github.com/futago/futago/manager/internal/guests"
+	"github.com/futago/futago/internal/failover/server/guests"
+	"github.com/futago/futago/internal/futago"
 )
 
 func (m *Manager) handleGuests() {

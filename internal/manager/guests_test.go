@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/guest/wire"
+	"github.com/futago/futago/internal/futago"
 )
 
 // fakeGuest loads whatever it is sent, and raises one record for each probe.

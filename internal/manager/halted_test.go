@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/repair"
+	"github.com/futago/futago/internal/recovery/diagnosis"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/manager/recovery"
-	"github.com/futago/futago/manager/repair"
 )
 
 func TestManager_PanicInApply(t *testing.T) {

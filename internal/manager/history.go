@@ -3,8 +3,8 @@ package manager
 import (
 	"context"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/manager/forecast"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/forecast"
 )
 
 func (s service) Switches(ctx context.Context, before uint64, limit int) ([]futago.Switch, error) {

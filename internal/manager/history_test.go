@@ -9,10 +9,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 )
 

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/supervise"
-	"github.com/futago/futago/manager"
+	"github.com/futago/futago/internal/controller/supervise"
+	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/manager"
 )
 
 // inside is a manager under a real controller, but in this process: it can be

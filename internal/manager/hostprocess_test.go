@@ -9,9 +9,9 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/futago"
 )
 
 // hostProcess is a controller of the real binary, with its manager as a child process.

@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/failover/selfcheck"
+	"github.com/futago/futago/internal/futago"
 )
 
 // sick reports whether a manager's host has found a fault of its own.

@@ -6,7 +6,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/isolation"

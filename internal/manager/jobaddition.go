@@ -8,14 +8,14 @@ import (
 	"fmt"
 	"reflect"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/manager/internal/ledger"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // AddJob creates a unit and its trigger in one change. What exists with the same definition stays as it is.

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/cluster/single"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/failover/fence/rule"
-	"github.com/futago/futago/internal/failover/single"
-	"github.com/futago/futago/manager/forecast"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/forecast"
 )
 
 // caughtUp is how many entries a member may be behind and still count as in step.

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/manager/forecast"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/forecast"
 )
 
 // healthy is a cluster with nothing to wish for, as manager a sees it.

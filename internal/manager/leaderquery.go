@@ -4,7 +4,7 @@ import (
 	"context"
 	"net/url"
 
-	"github.com/futago/futago/manager/internal/serve"
+	"github.com/futago/futago/internal/manager/serve"
 )
 
 // leaderQuery is a [serve.Query] whose answer needs the manager.

@@ -1,8 +1,8 @@
 package manager
 
 import (
-	"github.com/futago/futago/manager/internal/logs"
-	"github.com/futago/futago/manager/internal/remote"
+	"github.com/futago/futago/internal/run/server/logs"
+	"github.com/futago/futago/internal/run/server/remote"
 )
 
 // openLogs opens the store of the runs' logs, and serves it to the other manager.

@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/beat"
-	"github.com/futago/futago/manager/forecast"
+	"github.com/futago/futago/internal/recovery/forecast"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
 	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/raftfsm"
 )

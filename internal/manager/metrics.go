@@ -4,8 +4,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
-	"github.com/futago/futago/manager/internal/alerting"
-	"github.com/futago/futago/manager/internal/balancer"
+	"github.com/futago/futago/internal/alert/server/alerting"
+	"github.com/futago/futago/internal/failover/server/balancer"
 )
 
 // collector turns this member's own status into metrics: one source for the

@@ -16,14 +16,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent"
 	"github.com/futago/futago/agent/identity"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/test/tier"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // checkNoGroupNeeds refuses to revoke the identity with which a node renews the lease of a running group.

@@ -3,10 +3,10 @@ package manager
 import (
 	"context"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -3,9 +3,9 @@ package manager_test
 import (
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/polls"
 	"github.com/futago/futago/integration/simagent"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestTriggers_WarnOfAnOldAgent(t *testing.T) {

@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/manager/internal/runsecrets"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/run/lifecycle"
+	"github.com/futago/futago/internal/run/server/runsecrets"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/raftfsm/runs"
-	"github.com/futago/futago/repository"
 )
 
 // roster is the nodes as [agents.List] asks for them. It does so under its lock: whoever

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // The results of job sessions are indexed once a start has settled, and then at an interval.

@@ -7,14 +7,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/controller"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/local"
-	"github.com/futago/futago/manager"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/controller"
+	"github.com/futago/futago/internal/controller/local"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/manager"
 )
 
 // asks reaches the other managers as id, by what its data directory holds.

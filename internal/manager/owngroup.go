@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
 )
 
 // managersGroup is the managers' own group, made of what a status says of who leads and of the

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // blockedAfter is how long a connection has failed before it counts as blocked. One timeout may be load.

@@ -30,11 +30,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/groups/report"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/failover/host/report"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -42,7 +43,6 @@ import (
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/internal/text/credential"
-	"github.com/futago/futago/manager"
 )
 
 // planted has a secret in each field that can hold one: $S is a new secret, and $KEY a private

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/internal/text/credential"

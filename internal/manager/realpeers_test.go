@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access/sso"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 	"github.com/futago/futago/internal/test/tier"
 )

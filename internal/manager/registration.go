@@ -5,9 +5,9 @@ import (
 	"crypto/rand"
 	"sync"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 )
 
 // registerHost makes a node of the host of an agent that fits none, where a rule of

@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/manager/internal/takeover"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/recovery/server/takeover"
 	"github.com/futago/futago/raftfsm"
 )
 

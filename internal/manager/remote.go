@@ -6,10 +6,10 @@ import (
 	"io"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/run/unixscript"
-	"github.com/futago/futago/internal/run/wincmd"
-	"github.com/futago/futago/manager/internal/remote"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/run/server/remote"
+	"github.com/futago/futago/internal/text/unixscript"
+	"github.com/futago/futago/internal/text/wincmd"
 )
 
 // remoteFile opens a part of what a transfer to a node without an agent receives.

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestDrillProbePassesThroughTheLog(t *testing.T) {

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // repository returns the index of the nodes and scopes as of the last commit.

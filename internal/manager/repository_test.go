@@ -12,10 +12,10 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/integration/simagent"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 )
 
 // put makes a change at a manager, which may be the standby.

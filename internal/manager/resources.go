@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/manager/internal/serve"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // awaitCurrent waits, for as long as a proposal would, until the replica leads, or has all that its leader has confirmed.

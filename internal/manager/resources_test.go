@@ -12,8 +12,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/manager"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
 )
 
 func (s *site) rest(at futago.MemberID, want int, method, path, body string, headers ...string) (string, http.Header) {

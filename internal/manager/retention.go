@@ -6,17 +6,17 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/access/server/enddates"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
+	"github.com/futago/futago/internal/metric/server/history"
+	"github.com/futago/futago/internal/recovery/server/backups"
+	"github.com/futago/futago/internal/recovery/server/expiry"
+	"github.com/futago/futago/internal/recovery/server/takeover"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/manager/internal/backups"
-	"github.com/futago/futago/manager/internal/catalog"
-	"github.com/futago/futago/manager/internal/enddates"
-	"github.com/futago/futago/manager/internal/expiry"
-	"github.com/futago/futago/manager/internal/history"
-	"github.com/futago/futago/manager/internal/takeover"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // purgeWait is how long a purge waits for stopped managers to elect a leader.

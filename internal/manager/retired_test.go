@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/controller"
-	"github.com/futago/futago/manager"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/controller"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
 )
 
 // A directory whose history was replayed would send its spool a second time.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 )
 
 const linkRule = `{"name":"link","priority":"critical","event":{"pattern":"port (?P<key>[0-9]+) down"},"clear":{"pattern":"port (?P<key>[0-9]+) up"}}`

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/limits"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/manager/internal/runsecrets"
+	"github.com/futago/futago/internal/run/server/runsecrets"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/repository"
 )
 
 // OrderRuns implements [httpapi.RunBackend]. It fails with CodeNotFound when a target is

@@ -10,14 +10,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/integration/simagent"
-	"github.com/futago/futago/manager/agents"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
+	"github.com/futago/futago/internal/run/server/agents"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/yamljson"
 )
 
 // orders is what the log has for agents, at a manager.

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"reflect"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/credential"
 )

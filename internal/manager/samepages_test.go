@@ -14,11 +14,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/site/importer/prometheus"
-	"github.com/futago/futago/repository"
 )
 
 // usualRules have the forms of published rules, with short ranges.

@@ -2,7 +2,7 @@ package manager
 
 import (
 	"github.com/futago/futago/internal/metric/timeseries"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 func (m *Manager) openMetrics(r *task.Replica) *timeseries.DB {

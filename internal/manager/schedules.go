@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/tzdata"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 )
 
 // quartzSyntax finds ?, L, W and # in the day columns. Cluster version 1 cannot read them.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/site/kinds"

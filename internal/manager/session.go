@@ -11,16 +11,17 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/alert/server/rules"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/cluster/single"
+	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/failover/fence/rule"
-	"github.com/futago/futago/internal/failover/single"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/server/jobalerts"
+	"github.com/futago/futago/internal/recovery/server/expiry"
 	"github.com/futago/futago/internal/replica/applyfault"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/manager/internal/expiry"
-	"github.com/futago/futago/manager/internal/jobalerts"
-	"github.com/futago/futago/manager/internal/rules"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/version"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
@@ -28,7 +29,6 @@ import (
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/store/search"
-	"github.com/futago/futago/version"
 )
 
 // session is this manager's membership from one start of Raft to the next. The

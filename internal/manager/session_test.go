@@ -7,8 +7,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestStopCode(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/host/reserve"
 )

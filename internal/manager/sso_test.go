@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/access/sso/ssotest"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/browsertest"
 	"github.com/futago/futago/internal/test/tier"
 )

@@ -8,16 +8,16 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/memlimit"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/memlimit"
+	"github.com/futago/futago/internal/version"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
-	"github.com/futago/futago/version"
 )
 
 // localStatus is what this member knows of itself.

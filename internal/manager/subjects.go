@@ -4,15 +4,15 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/serve"
+	"github.com/futago/futago/internal/manager/term"
 	"github.com/futago/futago/internal/run/fleet"
+	"github.com/futago/futago/internal/run/server/logs"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/manager/internal/leader"
-	"github.com/futago/futago/manager/internal/logs"
-	"github.com/futago/futago/manager/internal/serve"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
 )
 

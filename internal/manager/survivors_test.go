@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/winrm/winrmtest"
 	"github.com/futago/futago/internal/test/tier"
 )

@@ -8,11 +8,11 @@ import (
 	"io"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/fleet"
-	"github.com/futago/futago/manager/agents"
-	"github.com/futago/futago/manager/files"
-	"github.com/futago/futago/manager/internal/transfer"
+	"github.com/futago/futago/internal/run/server/agents"
+	"github.com/futago/futago/internal/run/server/files"
+	"github.com/futago/futago/internal/run/server/transfer"
 )
 
 func (m *Manager) openTransfers() error {

@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/task"
 	"github.com/futago/futago/agent/uplink"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/integration/simagent"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 )
 

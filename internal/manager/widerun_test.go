@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestManager_StopWideRun(t *testing.T) {

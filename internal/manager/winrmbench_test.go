@@ -15,8 +15,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/winrm"
 	"github.com/futago/futago/internal/run/winrm/winrmtest"
 	"github.com/futago/futago/internal/test/tier"

@@ -3,10 +3,10 @@ package monitoring
 import (
 	"cmp"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // shippedName is the monitor's name in its template. The copy for one node has another of its own.

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/jobfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // JudgeAfterLoss is [Expectation.Judge] for a history that lacks some periods. An overdue call that

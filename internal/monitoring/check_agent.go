@@ -3,9 +3,9 @@ package monitoring
 import (
 	"cmp"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 var _ = declare(Type{

@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/calendar"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/jobfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/human"
 )
 

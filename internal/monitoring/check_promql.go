@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/exposition"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/repository"
 )
 
 // Exception is one way in which a monitor treats a node, or one of its items, differently.

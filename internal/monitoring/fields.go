@@ -12,7 +12,7 @@ import (
 	"sync"
 
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // A path names one value of a monitor, such as http.contains or thresholds.latency_ms.warning.

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // exceededInMessage reads an alert of an older release, which named the metrics only there.

@@ -3,7 +3,7 @@ package monitoring
 import (
 	"encoding/json"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
 )
 
 func TestPatternsSeeALongName(t *testing.T) {

@@ -13,12 +13,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
-	"github.com/futago/futago/repository"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 func TestInvalidMonitors(t *testing.T) {

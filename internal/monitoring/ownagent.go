@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/monitoring/relayid"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node/relayid"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/text/lazy"
 )

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 )
 
 // Policy turns a monitor's results into verdicts. It is immutable.

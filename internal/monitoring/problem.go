@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 )
 
 // problem is one open alert of an item, as it was signalled. An item has at most one for each [alert.Concern].

@@ -5,10 +5,10 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/monitoring/relayid"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/node/relayid"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/repository"
 )
 
 // ViaOf returns the relay of a node's network checks: its own via, or else that of its deepest

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/repository"
 )
 
 // WinRMCredential is spelled like a node's WinRM settings.

@@ -11,9 +11,9 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/internal/text/compiled"
 )

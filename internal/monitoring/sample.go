@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Sample is one numeric result, as metric history needs it.

@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/legacytls"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/compiled"

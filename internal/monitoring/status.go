@@ -3,8 +3,8 @@ package monitoring
 import (
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 )
 
 // REST paths.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Summary condenses the latest results of all monitors, for pages that compare many nodes.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -157,7 +157,7 @@ func TestEveryTypeHasAConstructorAndIsInTheManual(t *testing.T) {
 		network = "internal/monitoring/checks/checks.go"
 		host    = "agent/internal/hostchecks/hostchecks.go"
 		worker  = "agent/internal/monitors/worker.go"
-		leader  = "manager/internal/monitors/instance.go"
+		leader  = "internal/monitoring/server/monitors/instance.go"
 	)
 	someHas := func(text string, patterns ...string) bool {
 		for _, pattern := range patterns {

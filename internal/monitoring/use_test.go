@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 func TestUsesAreValidated(t *testing.T) {

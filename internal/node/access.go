@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/lazy"
+	"github.com/futago/futago/internal/text/wincmd"
 )
 
 const maxCA = 16 << 10

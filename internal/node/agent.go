@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Agent returns the nodes that an agent serves, in the order of their ids: those that it

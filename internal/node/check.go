@@ -8,8 +8,8 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/monitoring/relayid"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node/relayid"
 )
 
 // What a node may hold. Whoever needs more keeps it somewhere else.

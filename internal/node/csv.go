@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/text/width"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/textfile"
 )
 

@@ -3,7 +3,7 @@ package repository
 import (
 	"fmt"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Import puts all nodes and scopes of r. With prune it removes the others. When r has a

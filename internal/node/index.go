@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Index is a repository at one revision. It never changes, so that any number of

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 )
 
 func TestIndex_MayServe(t *testing.T) {

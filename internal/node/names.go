@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // names finds nodes by a host name, whatever its case. A name without a dot fits the

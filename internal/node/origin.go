@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // unregistered is what traps of no known node are from.

@@ -5,8 +5,8 @@ import (
 	"net/netip"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 )
 
 func TestEqualShortNames(t *testing.T) {

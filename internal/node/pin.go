@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Pin protects the scopes of templates from changes that do not name them: [Edit.Join] takes

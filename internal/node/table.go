@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const shards = 256

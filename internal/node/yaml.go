@@ -3,8 +3,8 @@ package repository
 import (
 	"io"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 const yamlHead = `# Nodes and scopes of Futago. Secrets are masked, and stay unchanged when imported masked.

@@ -7,7 +7,7 @@ import (
 	"reflect"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/compiled"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // maxNodesNamed is how many nodes the description of a departure names.

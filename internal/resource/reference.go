@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Classes that a [Ref] can name from a package that does not import their kind.

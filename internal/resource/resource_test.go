@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record/recordtest"
 	"github.com/futago/futago/internal/resource"
 )

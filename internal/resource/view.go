@@ -7,7 +7,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
 )
 

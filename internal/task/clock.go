@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/futago/futago/internal/manager/clock"
 	"github.com/futago/futago/internal/replica/entry"
-	"github.com/futago/futago/manager/internal/clock"
 )
 
 // Expiry returns the time from which ages are counted. Whatever deletes by age uses it

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/retention"

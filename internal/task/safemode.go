@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/safemode"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/safemode"
 )
 
 // pendingRetry is short because a suspension must reach the next leader before the suspect crashes it too.

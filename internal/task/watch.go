@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"sync/atomic"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"

@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/probes/disk"
 	"github.com/futago/futago/probes/probetest"
 )

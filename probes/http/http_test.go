@@ -14,7 +14,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	probe "github.com/futago/futago/probes/http"
 	"github.com/futago/futago/probes/probetest"
 )

@@ -9,8 +9,8 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/probes/link"
 	"github.com/futago/futago/probes/probetest"
 )

@@ -6,7 +6,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Cause is an error without the address, which the message around it names already.

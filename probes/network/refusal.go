@@ -1,7 +1,7 @@
 package network
 
 import (
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Refusedf wraps a cause without printing it, because "connection refused" would only repeat the message.

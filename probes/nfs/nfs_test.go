@@ -13,9 +13,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
 	server "github.com/futago/futago/integration/nfs"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/probes/nfs"
 	"github.com/futago/futago/probes/probetest"

@@ -10,7 +10,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/probes/network"
 )
 

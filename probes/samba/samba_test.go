@@ -13,8 +13,8 @@ import (
 	"go.uber.org/goleak"
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
 	server "github.com/futago/futago/integration/samba"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/probes/probetest"
 	"github.com/futago/futago/probes/samba"

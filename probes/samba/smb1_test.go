@@ -3,7 +3,7 @@ package samba_test
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/probes/samba"
 )
 

@@ -1,6 +1,6 @@
 package command
 
-import "github.com/futago/futago"
+import "github.com/futago/futago/internal/futago"
 
 // PutAgent enrols an agent by a token, or, without one, extends the certificate of an
 // agent that is enrolled. It is refused with CodeConflict when the token is used up.

@@ -4,8 +4,8 @@ import (
 	"encoding/binary"
 	"net/netip"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/discard"
+	"github.com/futago/futago/internal/event/discard"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Payload of a TrapBatch, version 1. Numbers are varints (zig-zag where they

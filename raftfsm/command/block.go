@@ -3,8 +3,8 @@ package command
 import (
 	"encoding/binary"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/trapblock"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Payload of a TrapBatch, version 2: that of version 1, followed by

@@ -4,8 +4,8 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/trapblock"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
 )
 
 func framedBatch() *TrapBatch {

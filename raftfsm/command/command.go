@@ -12,8 +12,8 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/trapblock"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Type numbers the kinds of entries.

@@ -1,6 +1,6 @@
 package command
 
-import "github.com/futago/futago"
+import "github.com/futago/futago/internal/futago"
 
 // PutGroup creates a failover group, or replaces its definition; the revision is as with
 // [PutJobUnit]. It is refused with CodeConflict while a group that it is to be apart from

@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // groupExample has every field of a group in one place or another.

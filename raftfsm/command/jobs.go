@@ -3,7 +3,7 @@ package command
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // PutJobUnit creates a unit of jobs, or replaces it. The revision is the one that the

@@ -3,8 +3,8 @@ package command
 import (
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // DropFacts removes from a proposal what a cluster below version 4 cannot store: its facts, and the

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestRefusalIsStored(t *testing.T) {

@@ -3,7 +3,7 @@ package command
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // OrderRuns has a batch of runs made, one on each node. It is refused with CodeConflict

@@ -7,7 +7,7 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // trapVersion is the first byte of an encoded trap. A change of the form takes

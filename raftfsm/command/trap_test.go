@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const rawSyslog = `<165>1 2026-11-22T03:14:15.003Z sw1.example.net snmpd 4711 LINK [meta@32473 ifIndex="3" ifName="Gi1/0/3"] interface Gi1/0/3, changed state to down; it was up for 41 days, 3 hours; last change by admin from 192.0.2.44`

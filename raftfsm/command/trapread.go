@@ -6,8 +6,8 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/trapview"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 )
 
 type trapReader struct {

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func benchKey(i uint64) (k futago.Key) {

@@ -17,7 +17,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const ms = int64(time.Millisecond)

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // disk is the part of the Judge that knows which open events are in the spill

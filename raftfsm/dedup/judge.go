@@ -3,7 +3,7 @@ package dedup
 import (
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Judge decides on one copy and counts it. A new event gets the id next. The

@@ -3,7 +3,7 @@ package dedup
 import (
 	"math"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Close ends the waiting of an event: no further copy is counted for it. From

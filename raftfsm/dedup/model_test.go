@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // model is the rules of DESIGN.md written down as plainly as

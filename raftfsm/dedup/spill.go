@@ -3,7 +3,7 @@ package dedup
 import (
 	"math"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // segmentSize is how many events one cell of the spill describes.

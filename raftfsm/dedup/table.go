@@ -1,6 +1,6 @@
 package dedup
 
-import "github.com/futago/futago"
+import "github.com/futago/futago/internal/futago"
 
 // none is the index of nothing.
 const none = ^uint32(0)

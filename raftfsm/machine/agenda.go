@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago/jobs"
+	"github.com/futago/futago/internal/job/engine"
 )
 
 // Agenda is what the leader has to do for sessions of jobs.

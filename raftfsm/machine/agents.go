@@ -3,7 +3,7 @@ package machine
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )

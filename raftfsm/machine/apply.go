@@ -9,12 +9,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/resource/tzdata"
+	"github.com/futago/futago/internal/run/lifecycle"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/raftfsm/runs"
 	"github.com/futago/futago/store"
 )
 

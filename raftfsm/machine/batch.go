@@ -3,9 +3,9 @@ package machine
 import (
 	"encoding/binary"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/discard"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/internal/trap/discard"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/dedup"
 	"github.com/futago/futago/store"

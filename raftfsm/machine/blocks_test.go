@@ -10,13 +10,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/forward"
-	"github.com/futago/futago/intake/syslog"
+	"github.com/futago/futago/internal/event/pairing"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/forward"
+	"github.com/futago/futago/internal/intake/syslog"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/internal/trap/pairing"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )

@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/discard"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/trap/discard"
 )
 
 // discardedCopies counts the copies of one batch by the rule that has discarded them.

@@ -1,7 +1,7 @@
 package machine
 
 import (
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/entry"
 )
 

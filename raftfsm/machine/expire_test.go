@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"

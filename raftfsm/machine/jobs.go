@@ -8,15 +8,15 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/engine"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/outage"
-	"github.com/futago/futago/jobs"
+	"github.com/futago/futago/internal/run/lifecycle"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/raftfsm/runs"
-	"github.com/futago/futago/repository"
 	"github.com/futago/futago/store"
 )
 

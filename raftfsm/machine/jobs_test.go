@@ -10,8 +10,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/jobs"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/engine"
 	"github.com/futago/futago/raftfsm/command"
 )
 

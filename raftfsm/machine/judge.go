@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"net/netip"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/pairing"
+	"github.com/futago/futago/internal/event/pairing"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/dedup"
 	"github.com/futago/futago/store"
 )

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/engine"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/lost"
-	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )

@@ -16,13 +16,13 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/engine"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/dedup"
-	"github.com/futago/futago/repository"
 	"github.com/futago/futago/store"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // namedNodes indexes the enrolled agents by the nodes that their tokens have named.

@@ -12,10 +12,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/triggers"
 )
 
 // device is a plain model of one manager's spool as its forwarder sees it.

@@ -1,10 +1,10 @@
 package machine
 
 import (
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	payload "github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/repository"
 	"github.com/futago/futago/store"
 )
 

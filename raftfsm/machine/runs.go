@@ -9,11 +9,11 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/engine"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/jobs"
+	"github.com/futago/futago/internal/run/lifecycle"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/raftfsm/runs"
 	"github.com/futago/futago/store"
 )
 

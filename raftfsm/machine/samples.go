@@ -3,7 +3,7 @@ package machine
 import (
 	"errors"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
 )

@@ -6,15 +6,15 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/runfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	payload "github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/triggers"
 )
 
 // putTrigger checks the references alone, as with calendars.

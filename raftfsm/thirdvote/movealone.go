@@ -5,7 +5,7 @@ import (
 	"errors"
 	"math/rand/v2"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/thirdvote/internal/sole"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 )

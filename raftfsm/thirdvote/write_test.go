@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/repository"
 	"github.com/futago/futago/store"
 )
 

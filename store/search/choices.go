@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/store/internal/litedb"
 	"github.com/futago/futago/store/text"
 )

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/syslog"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/syslog"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"

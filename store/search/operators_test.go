@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )

@@ -12,11 +12,11 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/outline"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/internal/trap/outline"
-	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"sync"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/internal/trap/outline"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/event/outline"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/store/internal/litedb"
 )

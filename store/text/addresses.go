@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/internal/event/mib"
 )
 
 // standardNames leaves out uploaded MIBs, so that the index depends only on the events.

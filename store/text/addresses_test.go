@@ -3,7 +3,7 @@ package text
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestMatch_Addresses(t *testing.T) {

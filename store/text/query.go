@@ -8,9 +8,9 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/internal/trap/trapview"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 )
 
 // MaxClauses bounds a query: what goes beyond is ignored.

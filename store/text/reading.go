@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Reading says what the query's operators do, because text that is copied from a log may have them by accident.

@@ -11,8 +11,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/integration/vm"
+	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/test/tier"
 )
 

@@ -17,8 +17,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/monitoring"
 )
 

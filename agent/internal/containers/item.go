@@ -3,8 +3,8 @@ package containers
 import (
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 )
 

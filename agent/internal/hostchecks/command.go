@@ -15,8 +15,8 @@ import (
 	"golang.org/x/text/transform"
 
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/run/unixscript"
 	"github.com/futago/futago/internal/text/charset"
+	"github.com/futago/futago/internal/text/unixscript"
 )
 
 // maxOutput is how much of each stream is kept.

@@ -15,8 +15,8 @@ import (
 	"golang.org/x/sys/windows"
 
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/run/wincmd"
 	"github.com/futago/futago/internal/run/winrm"
+	"github.com/futago/futago/internal/text/wincmd"
 )
 
 // sameProgram also accepts the name as Get-Process shows it.

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/monitoring"
 )
 

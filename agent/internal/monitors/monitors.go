@@ -13,13 +13,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/internal/containers"
 	"github.com/futago/futago/agent/internal/incidents"
 	"github.com/futago/futago/agent/internal/policy"
-	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/calendar"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/run/signin"
 )

@@ -10,13 +10,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/internal/containers"
 	"github.com/futago/futago/agent/internal/services"
 	"github.com/futago/futago/agent/internal/units"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/failover/unitgraph"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 )
 

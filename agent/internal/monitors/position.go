@@ -6,8 +6,8 @@ import (
 	"maps"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/internal/logtail"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 )
 

@@ -7,7 +7,7 @@ import (
 	"errors"
 	"sync"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks"
 	"github.com/futago/futago/internal/monitoring/device"

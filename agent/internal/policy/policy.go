@@ -6,9 +6,9 @@ import (
 	"os/exec"
 	"os/user"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/journal"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Policy is those limits. The zero value allows everything.

@@ -13,8 +13,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/futago"
 )
 
 // inspect checks what a role needs of the host. It changes nothing and sends no packet.

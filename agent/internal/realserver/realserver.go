@@ -14,10 +14,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
-	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 const (

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/internal/crashloop"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/failover/unitgraph"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

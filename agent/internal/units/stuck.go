@@ -4,9 +4,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/failover/unitgraph"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A state that should pass is a problem once it has lasted this long.

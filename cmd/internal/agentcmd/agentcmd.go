@@ -18,18 +18,18 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent"
 	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/service"
 	"github.com/futago/futago/agent/shim"
 	"github.com/futago/futago/agent/task"
-	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/cmd/internal/program"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/host/memlimit"
 	"github.com/futago/futago/internal/text/textfile"
-	"github.com/futago/futago/memlimit"
 )
 
 // Env is what the commands get.

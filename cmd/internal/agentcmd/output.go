@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago/agent/identity"
-	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/enrol"
 	"github.com/futago/futago/internal/resource/effect"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 )
 
 // forAdministrators is an owner and an access list that inherits nothing.

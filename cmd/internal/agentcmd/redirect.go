@@ -3,7 +3,7 @@ package agentcmd
 import (
 	"slices"
 
-	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/enrol"
 )
 
 // redirected puts the configured managers before a token's own addresses, which are not signed.

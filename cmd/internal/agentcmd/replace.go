@@ -13,10 +13,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent"
 	"github.com/futago/futago/agent/process"
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // replaceCmd runs inside a run, whose shim outlives the agent. It prints NAME=VALUE for package fleet.

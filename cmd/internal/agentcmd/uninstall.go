@@ -7,10 +7,10 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/service"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
 )
 
 type uninstallCmd struct {

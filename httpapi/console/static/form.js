@@ -20,7 +20,7 @@ const buildForm = (() => {
       ),
     );
 
-  // The units of thresholds, as in yamljson/units.go. The first is the metric's own.
+  // The units of thresholds, as in internal/resource/yamljson/units.go. The first is the metric's own.
   const sizes = { B: 1, KB: 1e3, MB: 1e6, GB: 1e9, TB: 1e12, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, TiB: 2 ** 40 };
   const times = { ms: 1, s: 1e3, m: 6e4, h: 36e5, d: 864e5 };
   const unitsBySuffix = {

@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/acklink"
@@ -21,7 +20,8 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/fact/japanese"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 //go:embed acklink.html

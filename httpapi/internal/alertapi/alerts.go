@@ -9,7 +9,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/site/service"
 )
 
 func alertRoutes(r routes) {

@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/site/service"
 )
 
 func channelTestRoutes(r routes) {

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/jobapi"
 	"github.com/futago/futago/httpapi/internal/redact"
 	"github.com/futago/futago/httpapi/internal/rest"
@@ -16,10 +15,11 @@ import (
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/event/volume"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/internal/trap/volume"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // limited is the service as a custom role sees it.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/internal/trap/volume"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/event/volume"
+	"github.com/futago/futago/internal/site/service"
 )
 
 const maxMIBUploadBytes = 16 << 20

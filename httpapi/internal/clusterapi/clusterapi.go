@@ -3,7 +3,7 @@ package clusterapi
 
 import (
 	"github.com/futago/futago/httpapi/internal/rest"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/site/service"
 )
 
 type routes = rest.Routes[subject.Cluster]

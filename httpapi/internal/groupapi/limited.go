@@ -4,13 +4,13 @@ import (
 	"context"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/lb"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // limited is the service as a custom role sees it.

@@ -10,7 +10,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/site/service"
 )
 
 func monitorRoutes(r routes) {

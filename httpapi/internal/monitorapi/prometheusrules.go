@@ -5,13 +5,13 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/promalert"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // maxListed limits the rules and alerts of one reply.

@@ -8,11 +8,11 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/report"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
+	"github.com/futago/futago/internal/site/service"
 )
 
 type availabilityInput struct {

@@ -7,17 +7,17 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/jobapi"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // limited is the service as a custom role sees it.

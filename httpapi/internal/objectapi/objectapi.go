@@ -3,7 +3,7 @@ package objectapi
 
 import (
 	"github.com/futago/futago/httpapi/internal/rest"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/site/service"
 )
 
 type routes = rest.Routes[subject.Objects]

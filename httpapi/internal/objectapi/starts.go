@@ -7,16 +7,16 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // checkTriggerStarts refuses a trigger that adds or changes a start which the account could not ask for itself.

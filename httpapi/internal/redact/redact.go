@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Inputs leaves out what a session took from an event or from another session's runs,

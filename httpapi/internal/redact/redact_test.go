@@ -3,8 +3,8 @@ package redact
 import (
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestCaptures(t *testing.T) {

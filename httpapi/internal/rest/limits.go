@@ -5,12 +5,12 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/event/community"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/internal/trap/community"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // Limits decides what is within a custom role. Each subject builds its limited service on it.

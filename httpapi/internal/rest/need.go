@@ -1,8 +1,8 @@
 package rest
 
 import (
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Permission is what a custom role needs for a route or page. The zero value admits no custom

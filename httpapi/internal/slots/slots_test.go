@@ -3,7 +3,7 @@ package slots
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestNoCallerTakesAllStreams(t *testing.T) {

@@ -24,8 +24,8 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/generate"
+	"github.com/futago/futago/internal/futago"
 )
 
 type options struct {

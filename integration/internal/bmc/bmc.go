@@ -16,10 +16,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Password is that of each BMC's user.

@@ -17,8 +17,8 @@ import (
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 
+	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
-	"github.com/futago/futago/manager"
 )
 
 const memberConfig = `data_dir = "%s"

@@ -13,14 +13,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent"
 	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/agent/polls"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/grant"
-	"github.com/futago/futago/internal/failover/nodehost"
+	"github.com/futago/futago/internal/failover/host/nodehost"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/version"
 )
 
 // A surface is an interface that programs use.

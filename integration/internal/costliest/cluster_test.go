@@ -25,11 +25,11 @@ import (
 	"github.com/pelletier/go-toml/v2"
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/manager"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
 )
 
 const fleetSize = 300

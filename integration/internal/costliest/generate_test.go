@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/yamljson"
 )
 
 // seeds are valid objects to start from. Any other kind starts from its example. A # becomes

@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/guest/listener"
 	"github.com/futago/futago/internal/failover/guest/qemu"
+	"github.com/futago/futago/internal/futago"
 )
 
 func median(values []float64) float64 {

@@ -13,11 +13,11 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/resource"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/guest/listener"
 	"github.com/futago/futago/internal/failover/guest/qemu"
+	"github.com/futago/futago/internal/failover/host/resource"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 )
 

@@ -17,11 +17,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/internal/vmimage"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/vm"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/guest/qemu"
 	"github.com/futago/futago/internal/test/tier"
 )

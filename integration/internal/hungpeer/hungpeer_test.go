@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/raftfsm/thirdvote/httpregister"
 	"github.com/futago/futago/raftfsm/thirdvote/witness"

@@ -10,12 +10,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/vm"
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/yamljson"
 )
 
 var (

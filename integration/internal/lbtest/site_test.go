@@ -15,14 +15,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/vm"
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/failover/lb"
-	"github.com/futago/futago/manager"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"flag"
 	"fmt"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 var pair = flag.String("pair", "", "name of a pair whose nodes the guests are, so that no manager fails with them")

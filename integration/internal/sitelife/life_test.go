@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 var moves = flag.Int("moves", 4, "how often each node moves")

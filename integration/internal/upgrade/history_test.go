@@ -15,8 +15,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/internal/release"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 )
 

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/internal/release"
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
@@ -22,7 +22,7 @@ import (
 	"github.com/futago/futago/internal/site/kinds/kindstest"
 	"github.com/futago/futago/internal/site/reference"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/version"
 )
 
 // fileCommands print one object, and set it from a file.

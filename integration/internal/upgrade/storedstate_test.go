@@ -7,12 +7,12 @@ import (
 	"path"
 	"regexp"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/groups/report"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/failover/host/report"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/futago"
 )
 
 // giveOwnValues adds three web sites: one with the shared values, one with its own, and a paused one.

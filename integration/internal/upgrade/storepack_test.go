@@ -16,16 +16,16 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/integration/internal/release"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/test/storedsite"
 )
 
-const storedDatabases = "manager/internal/task/tasktest/replicatest/testdata"
+const storedDatabases = "internal/task/tasktest/replicatest/testdata"
 
 // storeForSimulations writes the database of replicatest.Stored.
 func (s *storing) storeForSimulations() {

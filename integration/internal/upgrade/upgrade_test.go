@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/internal/release"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/test/tier"
+	"github.com/futago/futago/internal/version"
 	"github.com/futago/futago/store"
-	"github.com/futago/futago/version"
 )
 
 func binaries(t *testing.T, from release.Release, tags string) (old, current string) {

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/account"
+	"github.com/futago/futago/internal/access/password"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestPassword(t *testing.T) {

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/access/sso/ssotest"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 

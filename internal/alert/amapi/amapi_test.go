@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/amapi"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestParseMatchers(t *testing.T) {

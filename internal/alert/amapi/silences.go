@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Silence is a silence by labels. Its ID is the name that it has in Futago.

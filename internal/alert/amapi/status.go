@@ -4,7 +4,7 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/version"
 )
 
 // apiVersion is the release of Alertmanager whose API is served.

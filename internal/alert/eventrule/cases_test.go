@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule/packs/packstest"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/repository"
 )
 
 // signalsOf applies events in the notation of the packs' samples, a second apart.

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/discard"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/trap/discard"
-	"github.com/futago/futago/internal/trap/mib"
 )
 
 // Start separates the events that a rule applies to from history.

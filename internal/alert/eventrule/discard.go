@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/discard"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/internal/trap/discard"
 )
 
 // DiscardsPath is the REST path of the counts of discarded messages.

@@ -3,9 +3,9 @@ package eventrule
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/internal/trap/mib"
 )
 
 // The prefilter must keep every rule that matches, and a template must expand.

@@ -3,7 +3,7 @@ package eventrule
 import (
 	"time"
 
-	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/calendar"
 )
 
 const (

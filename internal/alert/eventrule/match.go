@@ -8,11 +8,11 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/event/trapview"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/internal/trap/trapview"
 )
 
 // Compiled is a rule that is ready to match. It is immutable: a [Set] fills in the start,

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Arrivals place an event in each manager's order. The zero value is that of an event which

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/repository"
 )
 
 // In a storm, equal messages fold into one event. The alerts must be the same as without folding.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Condition is the kind of [alert.PartCondition] that a rule's events are about.

@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 )
 
 // The order of occurrences is not stored, because the events have it. A new leader recalls it from

@@ -3,10 +3,10 @@ package eventrule
 import (
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/trapview"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/trap/trapview"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

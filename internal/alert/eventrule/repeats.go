@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/trapview"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 )
 
 // repeatedMessage reads rsyslog's "message repeated 5 times: [ TEXT]". Another message stands for one occurrence.

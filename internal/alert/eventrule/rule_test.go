@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/repository"
-	"github.com/futago/futago/yamljson"
 )
 
 func must[T any](v T, err error) T {

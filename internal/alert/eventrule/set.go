@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/repository"
 )
 
 // Config is everything that matching depends on.

@@ -4,7 +4,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const wildcards = `*?[\`

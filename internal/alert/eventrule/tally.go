@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/trap/trapview"
 )
 
 const (

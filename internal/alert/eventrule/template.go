@@ -9,11 +9,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/internal/trap/trapview"
 )
 
 // variable also matches an unclosed reference, so that Check can refuse it.

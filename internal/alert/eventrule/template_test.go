@@ -3,9 +3,9 @@ package eventrule
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/internal/trap/mib"
 )
 
 func TestLabels(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/host/runstate"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/run/unixscript"
+	"github.com/futago/futago/internal/text/unixscript"
 )
 
 // Command runs a shell command on the leader. The message is on its standard input and in

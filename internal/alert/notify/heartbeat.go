@@ -6,8 +6,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Heartbeat posts at intervals while alerting works, so that an outside service notices when it does not.

@@ -18,7 +18,7 @@ import (
 	"github.com/leodido/go-syslog/v4/rfc5424"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 const hostile = "障害\"}\r\nBcc: x@example.com <!channel> $(echo x) {{.ID}}"

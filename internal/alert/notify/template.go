@@ -12,8 +12,8 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 	"github.com/futago/futago/internal/text/lazy"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"golang.org/x/text/encoding/japanese"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
-	"github.com/futago/futago/internal/job/holidays"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/calendar/holidays"
+	"github.com/futago/futago/internal/futago"
 )
 
 var now = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)

@@ -3,7 +3,7 @@ package link
 import (
 	"errors"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Error is how an error travels between members.

@@ -7,7 +7,7 @@ import (
 	"io"
 	"net/http"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Handle answers the other members' requests for a pattern of [http.ServeMux],

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // idleTimeout is how long a connection for requests is kept without one.

@@ -17,11 +17,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/dial"
+	"github.com/futago/futago/internal/host/loglimit"
 	"github.com/futago/futago/internal/host/quietconn"
-	"github.com/futago/futago/quiet"
 )
 
 // The protocols, chosen by ALPN.

@@ -6,7 +6,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // SetFurther names hosts under which a member is reached over other networks, at the

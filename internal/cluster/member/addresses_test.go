@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestAddMember_ReissuesOwnCertificate(t *testing.T) {

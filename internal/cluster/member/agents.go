@@ -17,7 +17,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // AgentCA signs the tokens and the certificates of agents. It is not the members' CA, so

@@ -16,9 +16,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
 )
 
 func request(t *testing.T, key crypto.Signer) string {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // asideName is the folder in a data directory that keeps members which were set aside.

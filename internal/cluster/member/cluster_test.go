@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
 )
 
 var now = time.Date(2026, 11, 22, 3, 0, 0, 0, time.UTC)

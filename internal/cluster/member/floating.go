@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // floatingFile, below pki/, is the certificate that names the floating addresses too.

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"net/netip"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/fact/finding"
-	"github.com/futago/futago/internal/failover/single"
+	"github.com/futago/futago/internal/cluster/single"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // inheritance is what a joining member takes over from the configuration of its token's issuer.

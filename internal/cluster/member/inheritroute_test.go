@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
 )
 
 func TestJoinInheritsARoutedAddress(t *testing.T) {

@@ -17,9 +17,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/enrol"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // JoinOptions are what a further member needs.

@@ -24,9 +24,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/enrol"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/replica/keyring"
 )
 

@@ -24,8 +24,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // Format is the version of the data directory's layout. A directory of a

@@ -1,6 +1,6 @@
 package cluster
 
-import "github.com/futago/futago"
+import "github.com/futago/futago/internal/futago"
 
 // SetRegister writes durably down that this manager uses the register that text
 // leads to, which is sealed, of the given generation. It is for clusters whose

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
 )
 
 // join makes a member through adm.

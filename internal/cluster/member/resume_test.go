@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/member"
 )
 
 // TestShareSessions has an agent go from one manager to the other, and to a stranger.

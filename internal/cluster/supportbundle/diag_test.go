@@ -16,7 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago/diag"
+	"github.com/futago/futago/internal/cluster/supportbundle"
 )
 
 func unpack(t *testing.T, archive []byte) map[string]string {

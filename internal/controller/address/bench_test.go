@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // BenchmarkTake measures a Take and a Release of one IPv4 and one IPv6 address

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // slack is for answers that come in after the next question was sent.

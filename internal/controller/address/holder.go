@@ -15,8 +15,8 @@ import (
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // DefaultProbeTime is how long Take listens for other holders.

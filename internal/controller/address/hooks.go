@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // DefaultHookTimeout is how long a program may run.

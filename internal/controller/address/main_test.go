@@ -16,9 +16,9 @@ import (
 	"github.com/vishvananda/netlink"
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 	"github.com/futago/futago/internal/test/tier"
 )
 

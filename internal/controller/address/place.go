@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // beat is the pace of renewals and announcements: just over a second, for a

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 func TestGate_AcceptsLateAcknowledgements(t *testing.T) {

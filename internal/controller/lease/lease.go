@@ -22,7 +22,7 @@ package lease
 import (
 	"time"
 
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // Switches take rules out of force. They are for the proof that the tests would

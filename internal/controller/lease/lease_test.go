@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // The world of the simulation: two hosts, time in ticks, and a register of votes

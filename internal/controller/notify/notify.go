@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // sendTimeout bounds a message to a service manager that does not read.

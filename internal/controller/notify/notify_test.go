@@ -15,8 +15,8 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/notify"
+	"github.com/futago/futago/internal/controller/notify"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 func TestMain(m *testing.M) {

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago/controller/notify"
+	"github.com/futago/futago/internal/controller/notify"
 )
 
 // serviceEnv makes this binary a service that reads one datagram from an address.

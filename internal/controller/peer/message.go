@@ -10,8 +10,8 @@ package peer
 import (
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/tickle"
+	"github.com/futago/futago/internal/controller/tickle"
+	"github.com/futago/futago/internal/futago"
 )
 
 // State is what a controller says about its host.

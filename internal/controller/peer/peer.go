@@ -12,9 +12,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/controller/tickle"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/controller/tickle"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/beat"
 )
 

@@ -3,8 +3,8 @@ package supervise
 import (
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // Backoff decides when a process that has ended starts again: at once after a good

@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/controller/supervise"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // BenchmarkDeath measures from the kill of a process with 256 MiB to the news that

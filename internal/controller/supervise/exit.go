@@ -7,7 +7,7 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // Exit is how a process ended.

@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/controller/supervise"
 	"github.com/futago/futago/internal/test/tier"
 )
 

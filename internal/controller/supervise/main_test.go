@@ -16,9 +16,9 @@ import (
 	"go.uber.org/goleak"
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/controller/supervise"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // The processes of these tests are this binary, with a role.

@@ -14,9 +14,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/controller/supervise"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 	"github.com/futago/futago/internal/test/tier"
 )
 

@@ -3,7 +3,7 @@ package supervise
 import (
 	"time"
 
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // Watch judges by its signs of life whether a process hangs. It reads no clock and

@@ -6,8 +6,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/controller/supervise"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 const (

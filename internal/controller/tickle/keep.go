@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // Keep is for an address that moves with a disk. It tells the clients in a file there that this

@@ -15,9 +15,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago/controller/address"
-	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/controller/address"
+	"github.com/futago/futago/internal/host/controllerlink"
 	"github.com/futago/futago/internal/test/tier"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago/controller/address"
+	"github.com/futago/futago/internal/controller/address"
 )
 
 // sender sends from the floating addresses of this host. The kernel finds the way. It

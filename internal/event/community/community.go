@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // quoted finds a refused community in a trap's problem.

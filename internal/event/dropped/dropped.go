@@ -1,7 +1,7 @@
 // Package dropped counts the traps that a manager has lost, each once.
 package dropped
 
-import "github.com/futago/futago"
+import "github.com/futago/futago/internal/futago"
 
 // Count is the traps that a manager has lost since its start, by cause.
 type Count struct {

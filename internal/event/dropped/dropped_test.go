@@ -3,8 +3,8 @@ package dropped_test
 import (
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/dropped"
+	"github.com/futago/futago/internal/event/dropped"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestEachTrapCountsOnce(t *testing.T) {

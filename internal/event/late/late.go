@@ -5,7 +5,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // budget bounds [First], because the search that it accompanies waits for it.

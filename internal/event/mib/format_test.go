@@ -3,8 +3,8 @@ package mib_test
 import (
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestDatesAndMACAddresses(t *testing.T) {

@@ -1,7 +1,7 @@
 package pairing
 
 import (
-	"github.com/futago/futago/internal/trap/trapblock"
+	"github.com/futago/futago/internal/event/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // From cluster version 3 on, a cell has packedSize occurrences as differences from the one

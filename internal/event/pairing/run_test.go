@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // memoryBacklog has the rows of each identity in the order of their insertion.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

@@ -4,9 +4,9 @@ import (
 	"net/netip"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/syslog"
-	"github.com/futago/futago/internal/trap/trapblock"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/syslog"
 )
 
 func decode(from, line string) (*futago.Trap, futago.Key) {

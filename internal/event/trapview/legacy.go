@@ -3,7 +3,7 @@ package trapview
 import (
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // refusedByOlderRelease recognises what releases without the flag wrote. The prefixes are

@@ -1,6 +1,6 @@
 package trapview
 
-import "github.com/futago/futago"
+import "github.com/futago/futago/internal/futago"
 
 // LogMonitor returns the name of the monitor that has read an event from a node's log, or "".
 // Such a record is stored as a custom trap without a sender, and rules and queries select it as one.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Refused reports whether an SNMP message came without an accepted community or user.

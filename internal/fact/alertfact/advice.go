@@ -1,8 +1,8 @@
 package alertfact
 
 import (
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // advice says what to check first, by the name of a problem.

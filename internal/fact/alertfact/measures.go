@@ -1,8 +1,8 @@
 package alertfact
 
 import (
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // measures names what built-in checks measure: by metric, or for used_percent by what is used.

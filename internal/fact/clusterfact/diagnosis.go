@@ -1,8 +1,8 @@
 package finding
 
 import (
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // The findings that say where a fault lies, in few words.

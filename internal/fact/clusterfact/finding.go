@@ -3,8 +3,8 @@
 package finding
 
 import (
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Add appends findings to a status, each as a fact and as its sentence.

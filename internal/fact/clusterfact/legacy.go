@@ -5,8 +5,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // legacyPhrases are how releases up to cluster version 3 word what this one decides on. The first

@@ -3,8 +3,8 @@ package finding
 import (
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestFindingsOfEarlierReleases(t *testing.T) {

@@ -5,8 +5,8 @@ package groupfact
 import (
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // The failures of a group on its host.

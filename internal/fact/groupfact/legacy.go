@@ -6,8 +6,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/lazy"
 )
 

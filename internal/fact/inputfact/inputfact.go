@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Mistakes in a request.

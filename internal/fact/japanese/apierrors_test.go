@@ -12,12 +12,14 @@ import (
 )
 
 // errorSources are the packages that answer requests to the API.
-const errorSources = `. account calendar calendar/* groups groups/template httpapi httpapi/console httpapi/internal/* jobs
-manager manager/agents manager/files manager/forecast manager/internal/* raftfsm raftfsm/machine raftfsm/runs repository
-store store/search triggers yamljson cluster/enrol
-internal/access internal/access/* internal/alert internal/alert/* internal/failover/fence internal/failover/guest internal/failover/lb
-internal/job/* internal/metric/* internal/monitoring internal/monitoring/* internal/replica/* internal/resource internal/resource/*
-internal/run/* internal/site/display internal/site/kinds internal/site/timeline internal/text/* internal/trap/mib`
+const errorSources = `httpapi httpapi/console httpapi/internal/* raftfsm raftfsm/machine store store/search
+internal/futago internal/task internal/*/server/* internal/manager internal/manager/catalog internal/manager/clock
+internal/manager/safemode internal/manager/serve internal/manager/term
+internal/access internal/access/* internal/alert internal/alert/* internal/calendar internal/calendar/* internal/cluster/enrol internal/event/mib
+internal/failover/fence internal/failover/guest internal/failover/lb internal/failover/placement internal/failover/template
+internal/job/* internal/metric/* internal/monitoring internal/monitoring/* internal/node internal/node/* internal/recovery/forecast
+internal/replica/* internal/resource internal/resource/* internal/resource/tzdata/zone internal/run/*
+internal/site/display internal/site/kinds internal/site/timeline internal/text/*`
 
 // damage are the codes of errors that are written for developers, and stay in English.
 var damage = []string{"CodeCorrupt", "CodeInternal"}

@@ -18,58 +18,57 @@ import (
 // messageSources are the files, or some of their functions, whose texts the console shows.
 // Any function of the manager that gives advice without a fact counts too.
 const messageSources = `
-whatif.go
-switch.go String why
-member.go String
-groupstate.go Needs
-groups/*.go
-groups/host/group.go
-groups/host/looks.go
-groups/host/survey.go
+internal/futago/whatif.go
+internal/futago/switch.go String why
+internal/futago/member.go String
+internal/failover/placement/*.go
+internal/failover/host/group.go
+internal/failover/host/looks.go
+internal/failover/host/survey.go
 internal/failover/fence/status.go
 internal/failover/fence/rule/*.go
 internal/failover/fence/agent.go Call
 internal/alert/*.go withheld causeWithholding parentCause ownCause labelCause displace continueEscalation
 internal/monitoring/policy.go
 internal/monitoring/state.go
-jobs/*.go
-triggers/step.go
-manager/judge.go
-manager/maintenance.go
-manager/owngroup.go
-manager/groups.go
-manager/reign.go
-manager/status.go
-manager/halted.go
-manager/internal/serve/alertsilences.go
-manager/*.go SwitchLeader handOver standby notLeading ForwardChange hostFencing assess explain problem
-manager/forecast/*.go
-manager/agents/*.go status doubt wrongPlatform alsoServes Host mayServe
-repository/agent.go named
-manager/internal/clusteralerts/*.go
-manager/internal/jobalerts/failures.go
-manager/internal/backups/backups.go latest problem start finish
-manager/internal/balancer/status.go
-manager/internal/catalog/*.go measures Exceeded danglingLines Report String
-manager/internal/clock/*.go Doubt
-manager/internal/fencing/fencer.go
-manager/internal/fencing/attempt.go
-manager/internal/safemode/*.go
+internal/job/engine/*.go
+internal/job/trigger/step.go
+internal/manager/judge.go
+internal/manager/maintenance.go
+internal/manager/owngroup.go
+internal/manager/groups.go
+internal/manager/reign.go
+internal/manager/status.go
+internal/manager/halted.go
+internal/manager/serve/alertsilences.go
+internal/manager/*.go SwitchLeader handOver standby notLeading ForwardChange hostFencing assess explain problem
+internal/recovery/forecast/*.go
+internal/run/server/agents/*.go status doubt wrongPlatform alsoServes Host mayServe
+internal/node/agent.go named
+internal/cluster/server/clusteralerts/*.go
+internal/job/server/jobalerts/failures.go
+internal/recovery/server/backups/backups.go latest problem start finish
+internal/failover/server/balancer/status.go
+internal/manager/catalog/*.go measures Exceeded danglingLines Report String
+internal/manager/clock/*.go Doubt
+internal/failover/server/fencing/fencer.go
+internal/failover/server/fencing/attempt.go
+internal/manager/safemode/*.go
 raftfsm/transfer.go
 raftfsm/reign.go
-manager/internal/monitors/instance.go
-manager/internal/monitors/signals.go
-manager/internal/monitors/status.go
-manager/internal/monitors/relay*.go
-manager/internal/queries/queries.go
-manager/internal/queries/slots.go
+internal/monitoring/server/monitors/instance.go
+internal/monitoring/server/monitors/signals.go
+internal/monitoring/server/monitors/status.go
+internal/monitoring/server/monitors/relay*.go
+internal/monitoring/server/queries/queries.go
+internal/monitoring/server/queries/slots.go
 internal/alert/state.go
-controller/child.go
-controller/outside.go
-controller/selfcheck.go
-controller/target.go
-manager/restart.go
-health/*.go
+internal/controller/child.go
+internal/controller/outside.go
+internal/controller/selfcheck.go
+internal/controller/target.go
+internal/manager/restart.go
+internal/host/health/*.go
 probes/*/*.go
 internal/monitoring/checks/*.go
 agent/internal/hostchecks/*.go
@@ -84,12 +83,12 @@ internal/alert/eventrule/allowance.go
 internal/monitoring/check_snmp.go withUnreadParts withVanishedUsage
 internal/monitoring/check_promql.go endUnmatched
 internal/monitoring/device/row.go limited
-manager/internal/history/recorder.go
-manager/internal/scans/schedule.go
-manager/internal/forwarding/*.go
-manager/internal/monitors/config.go
-manager/internal/rules/scan.go
-manager/internal/triggerrunner/overload.go
+internal/metric/server/history/recorder.go
+internal/monitoring/server/scans/schedule.go
+internal/monitoring/server/forwarding/*.go
+internal/monitoring/server/monitors/config.go
+internal/alert/server/rules/scan.go
+internal/job/server/triggerrunner/overload.go
 `
 
 var formatVerb = regexp.MustCompile(`%[-+#.\d\[\]]*[a-z]`)
@@ -187,7 +186,7 @@ func TestManagersMessagesAreTranslated(t *testing.T) {
 		eachText(t, f[0], func(name string, _ []byte) bool { return len(f) == 1 || slices.Contains(f[1:], name) }, check)
 	}
 	advises := func(_ string, code []byte) bool { return bytes.Contains(code, []byte("finding.AdviseText(")) }
-	for _, pattern := range []string{"manager/*.go", "manager/internal/*/*.go"} {
+	for _, pattern := range []string{"internal/manager/*.go", "internal/manager/*/*.go", "internal/*/server/*/*.go"} {
 		eachText(t, pattern, advises, check)
 	}
 }

@@ -7,8 +7,8 @@ package japanese
 import (
 	"golang.org/x/text/language"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Language renders facts in Japanese.

@@ -5,8 +5,8 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 )
 
 // These sentences are joined from fragments, so the check of the sources cannot find their clauses.

@@ -3,8 +3,8 @@ package jobfact
 import (
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Detail converts the detail of a job or run, which is hashed state and so has no fact.

@@ -4,8 +4,8 @@ package runfact
 import (
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // The reports of triggers, which become events.

@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Handler returns the fence-peer command for DRBD's configuration. The kernel's PATH has no /usr/local/bin.

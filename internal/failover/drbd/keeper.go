@@ -10,10 +10,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/failover/mirror"
-	"github.com/futago/futago/quiet"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/loglimit"
 )
 
 const (

@@ -10,10 +10,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // noteTimeout is how long the mirror's I/O waits for a note to reach the disk.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestNoteFile_SurvivesARestart(t *testing.T) {

@@ -3,7 +3,7 @@ package drbd
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // shortestStall is the least that is reported. One reading with pending requests proves nothing.

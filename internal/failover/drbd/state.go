@@ -14,8 +14,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

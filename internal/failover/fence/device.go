@@ -12,8 +12,8 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"

@@ -1,15 +1,15 @@
 // Package grant decides until when a host may run a failover group, and from when it may start one.
-// It is pure, so that the simulation checks the same rules that a host follows. See groups/DESIGN.md.
+// It is pure, so that the simulation checks the same rules that a host follows. See internal/failover/placement/DESIGN.md.
 package grant
 
 import (
 	"cmp"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // Never is the end of a held or exempt group's lease.

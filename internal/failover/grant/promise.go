@@ -3,8 +3,8 @@ package grant
 import (
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // longestPromise is the longest lease with the longest stop_within.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Same reports whether a running resource can take another definition without being touched.

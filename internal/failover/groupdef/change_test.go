@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestInterrupted(t *testing.T) {

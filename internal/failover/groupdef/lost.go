@@ -1,8 +1,8 @@
 package groupdef
 
 import (
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/lost"
 )

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 func TestNamesOfWhatGroupsOwn(t *testing.T) {

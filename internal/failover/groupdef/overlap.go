@@ -1,7 +1,7 @@
 package groupdef
 
 import (
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // MayOverlap reports whether a resource does no harm if it outlasts its lease. The kernel silences an

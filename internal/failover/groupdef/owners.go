@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Thing is a disk, mount point, address, unit or virtual machine. On one pair, it belongs to one group.

@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestDuplicates(t *testing.T) {

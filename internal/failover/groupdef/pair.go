@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // PairClass is the stored class of pairs.

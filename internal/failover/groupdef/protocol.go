@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // The routes of the agents' API that futago-groups uses on a node.

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Shared returns a resource of a group that controls the same thing as one of another group, or "".

@@ -3,7 +3,7 @@ package groupdef
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestShared(t *testing.T) {

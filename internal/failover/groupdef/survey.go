@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Observable reports whether a host can be asked if a resource runs there.

@@ -3,9 +3,9 @@ package groupdef
 import (
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/verdict"
+	"github.com/futago/futago/internal/futago"
 )
 
 // PausedCommands names the resources whose sambamon or nfsmon is paused on a host.

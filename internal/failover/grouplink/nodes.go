@@ -14,8 +14,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/grant"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

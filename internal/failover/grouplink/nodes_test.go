@@ -9,8 +9,8 @@ import (
 	"net"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/grant"
+	"github.com/futago/futago/internal/futago"
 )
 
 // nodeOf returns a link with a certificate for an agent.

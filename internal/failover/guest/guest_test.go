@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestValidate(t *testing.T) {

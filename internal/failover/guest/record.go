@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Tag is the tag of all events that records become.

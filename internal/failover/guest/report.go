@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Paths at which the leader takes reports, and lists the status.

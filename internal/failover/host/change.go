@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/internal/observe"
-	"github.com/futago/futago/groups/resource"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/failover/host/observe"
+	"github.com/futago/futago/internal/failover/host/resource"
+	"github.com/futago/futago/internal/futago"
 )
 
 // changeTime is how long one step waits for a change of a resource that runs. A stop has to wait for it.

@@ -10,10 +10,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/internal/connsync"
-	"github.com/futago/futago/groups/resource"
+	"github.com/futago/futago/internal/failover/host/connsync"
+	"github.com/futago/futago/internal/failover/host/resource"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

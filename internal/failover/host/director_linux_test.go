@@ -11,10 +11,10 @@ import (
 
 	"github.com/vishvananda/netlink"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/internal/failover/lb"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // A server is healthy once something listens on its port 81.

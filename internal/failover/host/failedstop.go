@@ -6,9 +6,9 @@ import (
 	"errors"
 	"time"
 
-	"github.com/futago/futago/groups/internal/observe"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/failover/host/observe"
 )
 
 // stopInOrder stops a resource within its timeout, unless the lease demands force sooner.

@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/quiet"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/loglimit"
 )
 
 // Reset resets this host at once, without stopping anything. In the time left it lets the

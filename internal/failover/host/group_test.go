@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/groups/resource"
+	"github.com/futago/futago/internal/failover/host/resource"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // still returns a host without a leader whose groups do only what the test has them do.

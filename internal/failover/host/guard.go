@@ -12,8 +12,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/grant"
+	"github.com/futago/futago/internal/futago"
 )
 
 // guardian keeps the guard running while groups do.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // A lease that expires while a start waits for a slow guard ends that start. Nothing runs yet,

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // keepHeld reports the state of a held group, and acts on nothing.

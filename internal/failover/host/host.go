@@ -14,11 +14,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/groups"
-	"github.com/futago/futago/groups/watch"
 	"github.com/futago/futago/internal/failover/grant"
+	"github.com/futago/futago/internal/failover/host/monitor"
+	"github.com/futago/futago/internal/failover/placement"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // Leader is the way to the leader, see package report.

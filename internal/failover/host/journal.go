@@ -14,11 +14,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/internal/failover/grant"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // Files in the directory of the journal.

@@ -5,11 +5,11 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/resource"
-	"github.com/futago/futago/groups/watch"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/host/monitor"
+	"github.com/futago/futago/internal/failover/host/resource"
+	"github.com/futago/futago/internal/futago"
 )
 
 // looks are the monitors of a group that look now. It belongs to the group's worker.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/watch"
+	"github.com/futago/futago/internal/failover/host/monitor"
+	"github.com/futago/futago/internal/futago"
 )
 
 // scenes are monitors that find what the test says.

@@ -16,12 +16,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/controller/notify"
-	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/integration/vm"
+	"github.com/futago/futago/internal/controller/notify"
+	"github.com/futago/futago/internal/controller/supervise"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/host/controllerlink"
 	"github.com/futago/futago/internal/test/tier"
 )
 

@@ -7,10 +7,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/resource"
 	"github.com/futago/futago/internal/failover/drbd"
+	"github.com/futago/futago/internal/failover/host/resource"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/futago"
 )
 
 // mirrorKeeper is the keeper of a group's DRBD resource, if it has one.

@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/internal/observe"
-	"github.com/futago/futago/groups/watch/procs"
+	"github.com/futago/futago/internal/failover/host/monitor/procs"
+	"github.com/futago/futago/internal/failover/host/observe"
+	"github.com/futago/futago/internal/futago"
 )
 
 // observation is what is known of a started resource. The group's mu guards all but asking.

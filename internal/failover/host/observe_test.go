@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/grant"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
 )
 
 // steadySite has a running host whose lease outlasts a busy machine.

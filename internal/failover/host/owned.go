@@ -1,10 +1,10 @@
 package host
 
 import (
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/owned"
+	"github.com/futago/futago/internal/futago"
 )
 
 // writeOwned tells the agent on this host which units and mounts it must leave to the groups.

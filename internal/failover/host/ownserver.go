@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago/groups/internal/redirect"
+	"github.com/futago/futago/internal/failover/host/redirect"
 	"github.com/futago/futago/internal/failover/lb"
 )
 

@@ -13,10 +13,10 @@ import (
 
 	"github.com/moby/ipvs"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/vm"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/futago"
 )
 
 // serveName answers each connection and datagram on port 80 with the host's name.

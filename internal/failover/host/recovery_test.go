@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/watch"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/failover/host/monitor"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 func TestHost_RetriesAStart(t *testing.T) {

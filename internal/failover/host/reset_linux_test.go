@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/groups"
 	"github.com/futago/futago/integration/vm"
+	"github.com/futago/futago/internal/failover/placement"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // A host that has lost the leader, and cannot stop its group, truly resets itself, and does so

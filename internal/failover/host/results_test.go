@@ -3,7 +3,7 @@ package host
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 type fixedResults []futago.CheckStatus

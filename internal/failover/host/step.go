@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/internal/observe"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/host/observe"
+	"github.com/futago/futago/internal/futago"
 )
 
 // decision is an action with what it was decided from.

@@ -7,12 +7,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/internal/observe"
-	"github.com/futago/futago/groups/resource"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/failover/host/observe"
+	"github.com/futago/futago/internal/failover/host/resource"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

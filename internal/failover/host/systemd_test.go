@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 )
 
@@ -123,7 +123,7 @@ func boots(t *testing.T, own map[string]string) (root string, console []byte, er
 			t.Fatal(err)
 		}
 	}
-	unit, err := os.ReadFile("../../packaging/futago-groups.service")
+	unit, err := os.ReadFile("../../../packaging/futago-groups.service")
 	if err != nil {
 		t.Fatal(err)
 	}

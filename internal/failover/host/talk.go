@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // final is how this host leaves the others.

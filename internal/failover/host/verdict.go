@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/verdict"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

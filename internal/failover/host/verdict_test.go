@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/verdict"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestVerdict_OnlyTheReportedPhaseWaits(t *testing.T) {

@@ -19,9 +19,9 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/vm"
+	"github.com/futago/futago/internal/futago"
 )
 
 // What clients of the virtual services connect to.

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
 )
 
 // The bounds of the time between two checks of a service that is starting.

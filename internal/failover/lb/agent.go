@@ -3,7 +3,7 @@ package lb
 import (
 	"net/netip"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Paths of the agents' API, and the size limit of a report.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // DescribeLoss says what an operator gives up by keeping one host's copy. Without evidence that

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 func status(t *testing.T, r futago.MirrorRecord, a, b futago.MirrorCopy) *futago.GroupStatus {

@@ -3,7 +3,7 @@ package mirror
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // StampInterval is the shortest time between two stamps of a copy.

@@ -1,14 +1,14 @@
 // Package mirror decides which copies of a failover group's DRBD resource are current. It is pure,
-// so that the simulation checks the same rules that the leader and the hosts follow. See groups/DESIGN.md.
+// so that the simulation checks the same rules that the leader and the hosts follow. See internal/failover/placement/DESIGN.md.
 package mirror
 
 import (
 	"cmp"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // DRBD's words for roles, disk states and connection states.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // attributeAgents do their work through Pacemaker's node attributes or status.

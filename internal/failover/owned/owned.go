@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 const (

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // lastFailure describes the failure under the current grant, or returns nil.

@@ -3,8 +3,8 @@ package groups
 import (
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
 )
 
 // SetQuorum says which members the leader depends on.

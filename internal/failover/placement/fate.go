@@ -5,9 +5,9 @@ import (
 	"maps"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // IfLost tells what would become of the groups on a host if that fell silent now, by the same

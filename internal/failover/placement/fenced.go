@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/futago"
 )
 
 // fencePoll is how often a plan looks for the result of fencing.

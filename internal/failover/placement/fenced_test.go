@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestSilentHostWithFenceDevice(t *testing.T) {

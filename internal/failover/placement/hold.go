@@ -1,8 +1,8 @@
 package groups
 
 import (
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

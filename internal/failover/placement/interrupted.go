@@ -3,8 +3,8 @@ package groups
 import (
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/outage"
 	"github.com/futago/futago/internal/text/human"
 )

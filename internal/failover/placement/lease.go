@@ -3,7 +3,7 @@ package groups
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // AllowPromises says whether hosts may renew each other's leases. That needs a log which can

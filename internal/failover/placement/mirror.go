@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/futago"
 )
 
 // UseMirrorNotes says whether the log can record what follows from the hosts' notes about their

@@ -3,9 +3,9 @@ package groups
 import (
 	"fmt"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // mirrorSim adds a model of DRBD 8.4 to the hosts of pairSim, and a client that writes at every tick.

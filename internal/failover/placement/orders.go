@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Orders returns what a host is to do. Their revision follows from what they say and from the

@@ -1,8 +1,8 @@
 package groups
 
 import (
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
 )
 
 // AllowOverlaps says whether the log can record [futago.GroupState.Overlaps]. That needs cluster version 6.

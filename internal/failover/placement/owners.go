@@ -1,9 +1,9 @@
 package groups
 
 import (
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
 )
 
 // ownedElsewhere says that a start on a host would put something on both hosts, because another group has

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // An earlier release has accepted a copy of a group.

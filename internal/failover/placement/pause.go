@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // pause pauses or continues one monitor, or all.

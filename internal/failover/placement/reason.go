@@ -1,9 +1,9 @@
 package groups
 
 import (
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Describe completes a group's status with its facts, the reason for its state, and what it needs.

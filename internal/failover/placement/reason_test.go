@@ -3,9 +3,9 @@ package groups
 import (
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestNeed_FormerHostCannotStop(t *testing.T) {

@@ -3,9 +3,9 @@ package groups
 import (
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
 )
 
 // SetTakeover gives the forced takeover that this manager has made, if any. Its log may then lack

@@ -1,8 +1,8 @@
 package groups
 
 import (
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // Tenure is a host's right to run groups. The leader verifies that it leads after each report

@@ -3,9 +3,9 @@ package groups
 import (
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/verdict"
+	"github.com/futago/futago/internal/futago"
 )
 
 // AllowChecked says whether [futago.GroupState.Checked] may be recorded, which needs cluster version 8.

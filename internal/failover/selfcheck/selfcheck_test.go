@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // race explores two hosts that cannot reach each other, but can both reach their fence devices:

@@ -8,8 +8,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/drbd"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

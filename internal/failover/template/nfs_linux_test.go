@@ -13,12 +13,12 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/address"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/groups/template"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/vm"
+	"github.com/futago/futago/internal/controller/address"
+	"github.com/futago/futago/internal/failover/template"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 	"github.com/futago/futago/internal/test/tier"
 )
 
@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 }
 
 // nfsPackages is where integration/deps.sh unpacks the kernel's NFS server.
-const nfsPackages = "../../build/nfs"
+const nfsPackages = "../../../build/nfs"
 
 // A client of the kernel's NFS server goes on writing to its locked file when the group
 // moves, and the lock is still its own.

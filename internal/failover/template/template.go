@@ -11,7 +11,7 @@ import (
 	"sync"
 	"text/template"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/lazy"
 )
 

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/template"
+	"github.com/futago/futago/internal/failover/template"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/yamljson"
 )
 
 var kinds = []template.Kind{template.Samba, template.NFS, template.Ganesha}

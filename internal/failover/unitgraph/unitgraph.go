@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 const properties = "Id,Names,ActiveState,SubState,LoadState,UnitFileState,MainPID,ControlGroup,Result,Type,RemainAfterExit,Job,NRestarts,InvocationID," +

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 func TestSummed(t *testing.T) {

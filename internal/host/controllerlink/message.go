@@ -6,7 +6,7 @@ package control
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Instant is a moment on this host's monotonic clock, which all its processes

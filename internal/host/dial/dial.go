@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // File is the name of the [Book] in a data directory. The manager writes it.

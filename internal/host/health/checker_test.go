@@ -13,8 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/health"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/health"
 )
 
 var errBad = errors.New("bad")

@@ -9,9 +9,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/health"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/health"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/probes/disk"
 	"github.com/futago/futago/probes/icmp"

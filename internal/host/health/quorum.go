@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Quorum makes one look out of several, each at another thing that stands for

@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/health"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/health"
 )
 
 // after answers so much later, or tells of its silence when ctx ends.

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/host/controllerlink"
 	"github.com/futago/futago/internal/text/lazy"
 )
 

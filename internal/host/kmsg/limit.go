@@ -3,7 +3,7 @@ package kmsg
 import (
 	"time"
 
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // A failing disk says so hundreds of times a second. Of each class the first burst

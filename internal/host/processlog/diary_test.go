@@ -16,8 +16,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/diary"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/processlog"
 )
 
 func TestMain(m *testing.M) {

@@ -17,8 +17,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/internal/arrivals"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/internal/arrivals"
 	"github.com/futago/futago/internal/text/charset"
 )
 

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/spool"
-	"github.com/futago/futago/intake/syslog"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/spool"
+	"github.com/futago/futago/internal/intake/syslog"
 	"github.com/futago/futago/raftfsm/command"
 )
 

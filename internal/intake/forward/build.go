@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/spool"
-	"github.com/futago/futago/internal/trap/trapblock"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/spool"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -5,8 +5,8 @@ import (
 	"net/netip"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/spool"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/spool"
 	"github.com/futago/futago/raftfsm/command"
 )
 

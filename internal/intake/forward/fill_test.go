@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago/intake/spool"
+	"github.com/futago/futago/internal/intake/spool"
 )
 
 // Each case appends for 400 ms, and is in the log within 50 ms after that.

@@ -11,8 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/spool"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/spool"
 	"github.com/futago/futago/raftfsm/command"
 )
 

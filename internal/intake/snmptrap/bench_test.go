@@ -7,8 +7,8 @@ import (
 
 	"github.com/gosnmp/gosnmp"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/udp"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/udp"
 )
 
 func benchDecode(b *testing.B, raw []byte) {

@@ -14,7 +14,7 @@ import (
 	"github.com/gosnmp/gosnmp"
 	"pgregory.net/rapid"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func unhex(t *testing.T, s string) []byte {

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/udp"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/udp"
 )
 
 // informKey tells informs apart. The sum covers the PDU as received; its seed

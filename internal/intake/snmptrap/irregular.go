@@ -3,7 +3,7 @@ package snmptrap
 import (
 	"bytes"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // decodeIrregular handles a message that the strict parser rejects. If it can be repaired,

@@ -3,7 +3,7 @@ package snmptrap
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // snmptrapd accepts each of these irregularities.

@@ -1,6 +1,6 @@
 package snmptrap
 
-import "github.com/futago/futago"
+import "github.com/futago/futago/internal/futago"
 
 // The standard traps of RFC 3418, in the order of version 1's generic traps.
 const standardTraps = "1.3.6.1.6.3.1.1.5."

@@ -16,9 +16,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/spool"
-	"github.com/futago/futago/intake/udp"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/spool"
+	"github.com/futago/futago/internal/intake/udp"
 	"github.com/futago/futago/internal/test/tier"
 )
 

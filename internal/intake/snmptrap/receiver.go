@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/udp"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/udp"
 )
 
 // The limits on informs.

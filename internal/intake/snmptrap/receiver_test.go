@@ -13,8 +13,8 @@ import (
 
 	"github.com/gosnmp/gosnmp"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/udp"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/udp"
 )
 
 // fakeSocket hands over the batches that a test sends, and keeps the answers.

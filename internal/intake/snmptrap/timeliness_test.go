@@ -6,8 +6,8 @@ import (
 
 	"github.com/gosnmp/gosnmp"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/trapview"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestDecode_Timeliness(t *testing.T) {

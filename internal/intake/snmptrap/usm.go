@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // maxEngines bounds the localized keys kept for each user. Making one again

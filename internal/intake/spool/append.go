@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Producer appends for one receiver. The methods of one that holds the

@@ -6,7 +6,7 @@ import (
 	"hash/crc32"
 	"net/netip"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // childAppend is the other process of the kill tests: it appends numbered

@@ -8,7 +8,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // readChunk is how much is read from a file at once; a block always fits.

@@ -7,7 +7,7 @@ import (
 	"net"
 	"sync"
 
-	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/cluster/link"
 )
 
 // maxSpare bounds the memory that a stream keeps between two frames. A full batch fits.

@@ -3,7 +3,7 @@ package syslog
 import (
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/charset"
 )
 

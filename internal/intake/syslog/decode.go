@@ -3,9 +3,9 @@ package syslog
 import (
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/charset"
-	"github.com/futago/futago/internal/trap/trapblock"
 )
 
 // What a message without a valid PRI counts as: user.notice (RFC 3164 section 4.3.3).

@@ -15,8 +15,8 @@ import (
 	leodido "github.com/leodido/go-syslog/v4/rfc5424"
 	"pgregory.net/rapid"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/trapblock"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestDecode_YearAndZone(t *testing.T) {

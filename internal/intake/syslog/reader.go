@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/internal/arrivals"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/internal/arrivals"
 )
 
 // reader takes the messages of one connection.

@@ -20,7 +20,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

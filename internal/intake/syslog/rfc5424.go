@@ -3,7 +3,7 @@ package syslog
 import (
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // parse5424 reads a message of RFC 5424 whose version should stand at at. It

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/lazy"
 )
 

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/trapview"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestDecode_Vendors(t *testing.T) {

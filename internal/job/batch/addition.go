@@ -3,7 +3,7 @@ package batch
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // AdditionsPath is the route that takes an [Addition].

@@ -3,7 +3,7 @@ package batch
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // DaysPath is the REST path that starts sessions for business days.

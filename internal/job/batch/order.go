@@ -1,6 +1,6 @@
 package batch
 
-import "github.com/futago/futago"
+import "github.com/futago/futago/internal/futago"
 
 // jobOrder tells which jobs of a unit wait for which.
 type jobOrder struct {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // QueuesNet reports whether a job holds a queue's slot while other jobs run within it.

@@ -3,9 +3,9 @@ package batch_test
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 func TestQueueOrder(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Resume is the operation that retries what has not succeeded in a job or session.

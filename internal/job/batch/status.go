@@ -1,6 +1,6 @@
 package batch
 
-import "github.com/futago/futago"
+import "github.com/futago/futago/internal/futago"
 
 // StatusOf returns what an end value means for a job. monitorWarns is false in cluster version 1,
 // where a monitor job has no warning.

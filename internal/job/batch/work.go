@@ -3,7 +3,7 @@ package batch
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // MakeUpWindow is how long lists and plans expect a run to be made up.

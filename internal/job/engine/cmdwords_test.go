@@ -3,8 +3,8 @@ package jobs
 import (
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/wincmd"
 )
 
 func TestPlainValuesStayArgumentsOnWindows(t *testing.T) {

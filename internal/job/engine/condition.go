@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // verdict is what conditions come to. A group of all is as good as its worst one, a group

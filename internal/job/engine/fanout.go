@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )

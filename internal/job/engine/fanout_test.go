@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/engine"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/jobs"
 )
 
 const wideNodes = 1100

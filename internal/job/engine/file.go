@@ -3,7 +3,7 @@ package jobs
 import (
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/run/consumed"
 )

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/job/found"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/run/found"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/text/bytetext"
 	"github.com/futago/futago/internal/text/compiled"

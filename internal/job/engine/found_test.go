@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A value that is not known to be whole starts no job that needs it, and no default stands in for it.

@@ -5,14 +5,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/jobs"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/engine"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // The examples of the handbook are units, and the first one runs.
 func TestHandbook(t *testing.T) {
-	page, err := os.ReadFile("../docs/jobs.md")
+	page, err := os.ReadFile("../../../docs/jobs.md")
 	if err != nil {
 		t.Fatal(err)
 	}

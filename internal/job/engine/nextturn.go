@@ -1,6 +1,6 @@
 package jobs
 
-import "github.com/futago/futago"
+import "github.com/futago/futago/internal/futago"
 
 // needsRepair reports whether any job has failed or was cut short.
 func (s *session) needsRepair() bool {

@@ -8,9 +8,9 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/work"
 )
 
 // order orders runs of a job that have their places. Nodes for which the order is the

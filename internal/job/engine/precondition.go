@@ -3,7 +3,7 @@ package jobs
 import (
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // unmet refuses an operation on job i whose precondition does not hold, so that a second call repeats nothing.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
-	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 )
 
 // maxSessionID leaves room for the names of runs.

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/jobs"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/engine"
 )
 
 // A session of Friday's that begins on Saturday, since nobody led at midnight, is of Friday still.

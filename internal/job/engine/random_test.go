@@ -13,11 +13,11 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/engine"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/jobs"
-	"github.com/futago/futago/yamljson"
 )
 
 func randomRig(t tester) *rig {

@@ -12,10 +12,10 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/engine"
 	"github.com/futago/futago/internal/replica/outage"
-	"github.com/futago/futago/jobs"
 )
 
 // tester is what a test and a property have in common.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A job with at_once rolls through its nodes. The first failure ends the round, and the nodes

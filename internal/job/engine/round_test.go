@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/engine"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/run/runoutput"
-	"github.com/futago/futago/jobs"
 )
 
 func TestEngine_FailedRoundsAreReported(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // spread lays down where a job runs: one run for each node, or a single one without a node.

@@ -13,9 +13,9 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/jobs"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/engine"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 var update = flag.Bool("update", false, "write what happens into the scripts of testdata")
@@ -49,7 +49,7 @@ func TestScripts(t *testing.T) {
 					t.Fatal(err)
 				}
 			} else if d := gocmp.Diff(strings.Split(string(b), "\n"), strings.Split(got, "\n")); d != "" {
-				t.Errorf("go test ./jobs -run Scripts -update would change this:\n%s", d)
+				t.Errorf("go test ./internal/job/engine -run Scripts -update would change this:\n%s", d)
 			}
 		})
 	}

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/wincmd"
 )
 
 // maxForeign bounds what a variable takes from elsewhere, in bytes.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 )
 

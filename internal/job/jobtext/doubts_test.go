@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/jobtext"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 func TestDoubts(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Each form prints [VALUE]. The test nests random forms in random contexts and has real

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 	"github.com/futago/futago/internal/text/errplace"
 	"github.com/futago/futago/internal/text/lazy"
 	"github.com/futago/futago/internal/text/textfile"

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/jobfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 )
 
 // Warnings says what an operator may not expect of a schedule that is being set. before is the

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/engine"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/internal/trap/trapview"
-	"github.com/futago/futago/jobs"
 )
 
 // Topic is that of the reports about triggers, which never start anything: a storm would

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 )

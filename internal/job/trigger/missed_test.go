@@ -4,11 +4,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/triggers"
 )
 
 func TestMissedStartsBeyondTheLimitAreReported(t *testing.T) {

@@ -12,10 +12,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/triggers"
 )
 
 var noon = time.Date(2027, 1, 29, 12, 0, 0, 0, time.UTC)

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )

@@ -3,9 +3,9 @@ package work
 import (
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/job/found"
+	"github.com/futago/futago/internal/run/found"
 )
 
 // attempt is a stored session as a tree.

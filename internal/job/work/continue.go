@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/job/found"
+	"github.com/futago/futago/internal/run/found"
 )
 
 // Plan is what a session that continues a piece of work does.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // credit enters a session of other work in a record, each job after those that it depends on.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/job/found"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/run/found"
 	"github.com/futago/futago/internal/text/credential"
 )
 

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )

@@ -7,13 +7,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

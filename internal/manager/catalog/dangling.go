@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 const maxReported = 10

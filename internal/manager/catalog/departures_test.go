@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 )
 
 const tree = `{"nodes":[{"id":"a","platform":"linux"},{"id":"b"},{"id":"c"}],

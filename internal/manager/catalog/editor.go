@@ -11,10 +11,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/internal/monitoring/server/logalerts"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
@@ -22,8 +23,7 @@ import (
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/loss"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/manager/internal/logalerts"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
 

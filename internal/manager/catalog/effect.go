@@ -6,12 +6,12 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/community"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/internal/trap/community"
 	"github.com/futago/futago/raftfsm/command"
 )
 

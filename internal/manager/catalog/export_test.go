@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // Await is Report on a machine of any speed.

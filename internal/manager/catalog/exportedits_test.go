@@ -10,13 +10,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/configdir"
-	"github.com/futago/futago/yamljson"
 )
 
 // These edits are made in the files that futago export has written.

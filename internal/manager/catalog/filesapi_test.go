@@ -10,17 +10,17 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/manager/internal/catalog"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 )
 
 // connect returns a client of the routes that futago apply uses. They call the replica's own editor.

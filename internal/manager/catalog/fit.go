@@ -5,13 +5,13 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/triggers"
+	"github.com/futago/futago/internal/task"
 )
 
 // Unfit returns the enabled triggers that cannot start their unit, for example because it asks

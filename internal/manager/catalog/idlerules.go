@@ -3,10 +3,10 @@ package catalog
 import (
 	"context"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/internal/fact/finding"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task"
 )
 
 // IdleRules reports stored rules that can never raise an alert. It scans them only after a

@@ -3,10 +3,10 @@ package catalog
 import (
 	"context"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // InvertedLimits reports stored thresholds that point against their metric without saying so. It

@@ -8,18 +8,18 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/server/calls"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/manager/internal/calls"
-	"github.com/futago/futago/repository"
 )
 
 // permissionOf has the permission that shows each kind of loss. A caller learns of no other losses.

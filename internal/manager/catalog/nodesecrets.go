@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/repository"
 )
 
 // checkNodeTargets refuses to keep a stored credential for a node that would receive it elsewhere.

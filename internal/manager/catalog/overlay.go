@@ -8,14 +8,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/repository"
 )
 
 // overlay plans a change of several kinds. It reads the stored documents as the steps so far leave them.

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/repository"
 )
 
 func (s site) addLinuxNode(id futago.FacilityID, address string) {

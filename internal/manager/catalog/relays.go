@@ -9,13 +9,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/relayid"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/node/relayid"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/repository"
 )
 
 // A relay receives the credentials of both monitors and nodes. So a caller who may write

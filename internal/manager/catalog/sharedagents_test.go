@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 )
 
 func TestSharedAgent(t *testing.T) {

@@ -8,14 +8,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/relayid"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/node/relayid"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/human"
-	"github.com/futago/futago/repository"
 )
 
 // warnOfSharedPasswords warns if a plan's monitors send one password to the agents of several hosts.

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"

@@ -6,14 +6,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/manager/internal/catalog"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 )
 
 // objects uses every field that can name another object, by collection. Each name begins

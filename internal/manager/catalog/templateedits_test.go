@@ -10,19 +10,19 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/configdir"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/repository"
 )
 
 // running returns the checks that the stored monitors run, as the model writes them.

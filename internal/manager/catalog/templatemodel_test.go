@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // The model says which checks should run. It knows nothing of origins, scopes or monitors' names.

@@ -11,13 +11,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/manager/internal/catalog"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 )
 
 // owners is a site whose changes return their warnings, and count their log entries.

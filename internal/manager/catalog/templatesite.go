@@ -7,10 +7,10 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/task"
 )
 
 // earlierTemplates has the replaced definitions of the site's templates, while monitors come from them.

@@ -9,11 +9,11 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/lazy"
-	"github.com/futago/futago/repository"
 )
 
 var sealedText = lazy.MustCompile(futago.SealedPrefix + `[A-Za-z0-9+/]+`)

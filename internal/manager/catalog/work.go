@@ -6,17 +6,17 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
+	workledger "github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/kinds"
-	workledger "github.com/futago/futago/manager/internal/ledger"
 )
 
 // warningsOfTriggers names the triggers that a change enables again without saying so, or that watch another's files.

@@ -7,9 +7,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/futago/futago/internal/manager/clock"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/record/recordtest"
-	"github.com/futago/futago/manager/internal/clock"
 )
 
 const (

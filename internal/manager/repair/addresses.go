@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/manager/recovery"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/diagnosis"
 )
 
 const (

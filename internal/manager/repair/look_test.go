@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/manager/recovery"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/recovery/diagnosis"
 )
 
 // member makes the data directory of a manager that does not run.

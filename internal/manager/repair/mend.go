@@ -7,10 +7,10 @@ import (
 	"errors"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/manager/recovery"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/diagnosis"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 )
 

@@ -5,12 +5,12 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/diagnosis"
+	"github.com/futago/futago/internal/recovery/server/takeover"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/manager/internal/takeover"
-	"github.com/futago/futago/manager/recovery"
 	"github.com/futago/futago/store"
 )
 

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // reseed asks the leader to send its database, not its log, when this host rejoins.

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
+	"github.com/futago/futago/internal/recovery/diagnosis"
 	"github.com/futago/futago/internal/replica/applyfault"
-	"github.com/futago/futago/manager"
-	"github.com/futago/futago/manager/recovery"
 )
 
 const (

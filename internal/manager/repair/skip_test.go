@@ -3,9 +3,9 @@ package repair
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/diagnosis"
 	"github.com/futago/futago/internal/replica/applyfault"
-	"github.com/futago/futago/manager/recovery"
 )
 
 func TestPlanSkip(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/manager"
-	"github.com/futago/futago/manager/recovery"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/manager"
+	"github.com/futago/futago/internal/recovery/diagnosis"
 )
 
 // The third vote stays unreachable until the other manager has moved too. That must not plan a second move.

@@ -13,8 +13,8 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/replica/record"

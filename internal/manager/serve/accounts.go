@@ -4,14 +4,14 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/access/sso"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/site/service"
+	"github.com/futago/futago/internal/task"
 )
 
 // Accounts implements the sign-ins of [subject.Accounts].

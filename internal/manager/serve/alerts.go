@@ -5,14 +5,14 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/warning"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/manager/internal/ledger"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/site/service"
+	"github.com/futago/futago/internal/task"
 )
 
 // Alerts implements [subject.Alerts].

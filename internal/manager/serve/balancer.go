@@ -4,11 +4,11 @@ import (
 	"context"
 	"net/url"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/failover/server/balancer"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/manager/internal/balancer"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // Groups implements [subject.Groups].

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/manager/internal/calls"
+	"github.com/futago/futago/internal/monitoring/server/calls"
 )
 
 // IssueCallURL creates or replaces the URL of a call monitor.

@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/manager/internal/catalog"
 )
 
 // channelTestTimeout is shorter than a client waits.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"net/url"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/futago"
 )
 
 type guestStatusReply struct {

@@ -6,18 +6,18 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/calendar"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/server/scheduler"
+	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/warning"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/manager/internal/scheduler"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/triggers"
 )
 
 // Jobs implements [subject.Jobs].

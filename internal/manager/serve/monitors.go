@@ -7,14 +7,14 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
+	"github.com/futago/futago/internal/manager/clock"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
+	"github.com/futago/futago/internal/monitoring/server/monitors"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/manager/internal/catalog"
-	"github.com/futago/futago/manager/internal/clock"
-	"github.com/futago/futago/manager/internal/monitors"
 )
 
 // Monitors implements [subject.Monitors].

@@ -3,11 +3,11 @@ package serve
 import (
 	"context"
 
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/manager/internal/catalog"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // Objects implements the declared kinds of [subject.Objects].

@@ -5,15 +5,15 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/site/service"
 )
 
 var foundQuery = Query[monitoring.Found]{"/peer/v1/found-services", "the services of hosts"}

@@ -3,12 +3,12 @@ package serve
 import (
 	"context"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/guest"
-	"github.com/futago/futago/manager/internal/coordinator"
-	"github.com/futago/futago/manager/internal/guests"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/failover/server/coordinator"
+	"github.com/futago/futago/internal/failover/server/guests"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task"
 )
 
 func (s *Host) coordinator() (*coordinator.Coordinator, *task.Replica, error) {

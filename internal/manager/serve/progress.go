@@ -4,12 +4,12 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/term"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/evidence"
-	"github.com/futago/futago/manager/internal/leader"
-	"github.com/futago/futago/manager/internal/remote"
+	"github.com/futago/futago/internal/run/server/remote"
 )
 
 // serving returns the leader's tasks if an agent serves a node, or with formerly if it did.

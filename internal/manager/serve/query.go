@@ -9,8 +9,8 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/futago"
 )
 
 // fetchTimeout bounds the wait for the leader's reply.

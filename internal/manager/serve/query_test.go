@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A leader of an older release sends its error next to the empty fields of the reply.

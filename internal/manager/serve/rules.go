@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/alert/server/rules"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/event/volume"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/internal/trap/volume"
-	"github.com/futago/futago/manager/internal/rules"
+	"github.com/futago/futago/internal/site/service"
 )
 
 func (s Alerts) TestRules(ctx context.Context, d eventrule.Draft) (eventrule.Report, error) {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // RunLog returns the packed log of a run that has ended, or why there is none.

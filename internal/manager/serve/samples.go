@@ -5,9 +5,9 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/futago/futago/internal/metric/server/history"
 	"github.com/futago/futago/internal/metric/timeseries"
-	"github.com/futago/futago/manager/internal/history"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // SeriesCensus returns the leader's count of series. It fails on the standby.

@@ -6,8 +6,8 @@ import (
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/site/service"
+	"github.com/futago/futago/internal/task"
 )
 
 func (s Monitors) ScanRecords() (record.Reader, error) {

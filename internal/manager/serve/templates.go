@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/site/service"
 )
 
 func (s Monitors) UseTemplate(ctx context.Context, a subject.Actor, in templates.TemplateIntent) (templates.TemplateOutcome, error) {

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/internal/run/winrm"
-	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // winrmTimeout ends a call before the CLI gives up, so that the operator sees the cause.

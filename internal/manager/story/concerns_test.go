@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/manager/internal/task/tasktest"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 )
 
 // The stored cluster has the outage of a port, and the warning of a slow page.

@@ -12,11 +12,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/manager/internal/task/tasktest"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 // nextCheck is the time from a fault to its page if nothing delays that.

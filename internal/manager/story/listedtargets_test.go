@@ -4,13 +4,13 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/metric/dashboard"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/site/display"
-	"github.com/futago/futago/manager/internal/catalog"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 func TestSimStatusNamesWhatMissesListedTargets(t *testing.T) {

@@ -5,17 +5,17 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
 )
 

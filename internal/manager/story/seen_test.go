@@ -10,12 +10,12 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/internal/site/display"
-	"github.com/futago/futago/internal/trap/trapview"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 // This file reads what people see. Only these things may differ between a calm and a disturbed run:

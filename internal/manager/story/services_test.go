@@ -9,12 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/task/tasktest"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/manager/internal/task/tasktest"
 )
 
 const (

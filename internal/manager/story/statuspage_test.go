@@ -12,13 +12,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/site/display"
-	"github.com/futago/futago/manager/internal/task/tasktest"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 func statusOf(s *tasktest.Sim, node futago.FacilityID) display.ServiceStatus {

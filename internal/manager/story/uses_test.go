@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/manager/internal/task/tasktest"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 // A node's own values decide its checks, alerts and report, also under the next leader.

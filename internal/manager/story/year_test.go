@@ -11,12 +11,12 @@ import (
 
 	_ "modernc.org/sqlite"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/timeline"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 const keptDays = 60

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/samples"

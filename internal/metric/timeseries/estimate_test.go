@@ -13,7 +13,7 @@ import (
 
 	"github.com/prometheus/prometheus/promql"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const seed = `label_replace(vector(1),"a","0123456789","","")`

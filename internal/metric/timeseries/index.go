@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/futago/futago/internal/host/cpuqueue"
+	"github.com/futago/futago/internal/host/memlimit"
 	"github.com/futago/futago/internal/replica/samples"
-	"github.com/futago/futago/memlimit"
 )
 
 const (

@@ -7,10 +7,10 @@ import (
 
 	"github.com/prometheus/prometheus/model/labels"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/exposition"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/samples"
-	"github.com/futago/futago/repository"
 )
 
 // Labels with a meaning of their own. A labelled series that has one of the last four keeps it.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/prometheus/prometheus/promql"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/memlimit"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/memlimit"
 )
 
 // pool is the memory that concurrent queries share.

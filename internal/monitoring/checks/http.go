@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/text/compiled"

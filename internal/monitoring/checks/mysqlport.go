@@ -10,8 +10,8 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks/mysqlgreeting"
 	"github.com/futago/futago/internal/text/charset"

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 )
 

@@ -12,9 +12,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks/sqlquery"
 	"github.com/futago/futago/internal/run/signin"

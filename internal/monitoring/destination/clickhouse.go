@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // createTable uses an engine that merges the rows of an event that was sent twice.

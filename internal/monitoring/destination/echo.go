@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // maxSentLines is how many lines each of the two generations of [sentLines] has.

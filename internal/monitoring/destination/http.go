@@ -11,15 +11,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/host/proxyerr"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/text/lazy"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/version"
+	"github.com/futago/futago/internal/version"
 )
 
 const (

@@ -13,9 +13,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/internal/trap/trapview"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 )
 
 const facilityLocal0 = 16

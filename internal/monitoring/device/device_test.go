@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device/snmpagent"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 var noon = time.Date(2027, 1, 1, 12, 0, 0, 0, time.UTC)

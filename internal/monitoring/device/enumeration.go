@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/trap/mib"
 )
 
 // Enumeration is a column of a MIB whose labels say whether a part has failed.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 func TestMeaningOfLabels(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/internal/event/mib"
 )
 
 // enumerated stands for the profile of the sensors that MIBs enumerate. A site's disabled profile of that name turns them off.

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device/snmpagent"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/internal/trap/mib"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/internal/trap/mib"
 )
 
 // column is the texts of an OID by row index. A single variable has the index "".

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 //go:embed profiles/*.yaml

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/repository"
 )
 
 // Limits and defaults of one scan. Rates are in addresses a second.

@@ -8,13 +8,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
-	"github.com/futago/futago/internal/monitoring/relayid"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/node/relayid"
 )
 
 func TestTargets(t *testing.T) {

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/text/hostname"
-	"github.com/futago/futago/repository"
 )
 
 // maxAddresses bounds those of a proposed node.

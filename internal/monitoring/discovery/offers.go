@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/relayid"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/node/relayid"
 	"github.com/futago/futago/internal/replica/record"
 )
 

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
-	"github.com/futago/futago/internal/monitoring/relayid"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/node/relayid"
 	"github.com/futago/futago/internal/text/human"
 )
 

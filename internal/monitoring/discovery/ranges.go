@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/monitoring/relayid"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node/relayid"
 )
 
 // Target is an address, as the leader or one relay sees it. Branch offices may use the same addresses.

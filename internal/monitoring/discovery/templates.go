@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/text/human"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Wait is how long a source that has resumed keeps its alerts from ending.

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
 )

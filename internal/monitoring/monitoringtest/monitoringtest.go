@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // Parse returns the valid monitor "m" on node "n1" with further fields in YAML flow style.

@@ -12,11 +12,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
 )
 
 const (

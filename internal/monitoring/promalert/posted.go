@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/exposition"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
 )
 
 const (

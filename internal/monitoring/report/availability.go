@@ -8,11 +8,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/repository"
 )
 
 // What a row stands for. A check is one monitor on one node.

@@ -8,7 +8,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/samples"

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/repository"
 )
 
 // past is the configuration as it was during a period.

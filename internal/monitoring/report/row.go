@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Row is the availability of a scope, a node, a monitor, or a monitor on a node. Its five

@@ -3,8 +3,8 @@ package templates
 import (
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/text/human"
 )

@@ -3,7 +3,7 @@ package templates
 import (
 	"slices"
 
-	"github.com/futago/futago/internal/monitoring/relayid"
+	"github.com/futago/futago/internal/node/relayid"
 )
 
 // Every template has the parameters via and unit, unless it declares its own of these names. So any

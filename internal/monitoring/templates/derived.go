@@ -5,15 +5,15 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/origin"
 	"github.com/futago/futago/internal/text/human"
-	"github.com/futago/futago/repository"
 )
 
 // The monitors and dependencies that no file defines are derived from the files' templates and nodes.

@@ -3,10 +3,10 @@ package templates
 import (
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
 )
 
 // TemplateIntent is a request that the leader plans and commits in one log entry.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // Sites' monitors are compared with these files, so a change would count as their own edit.

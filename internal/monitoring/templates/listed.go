@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/human"
 )
 

@@ -4,9 +4,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/inputfact"
-	"github.com/futago/futago/internal/monitoring/relayid"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node/relayid"
 	"github.com/futago/futago/internal/text/human"
 )
 

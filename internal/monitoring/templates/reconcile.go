@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Goal is what is to change about one template's uses. The uses that it does not name stay as they are.

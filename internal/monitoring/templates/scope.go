@@ -5,13 +5,13 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/origin"
 	"github.com/futago/futago/internal/text/human"
-	"github.com/futago/futago/repository"
 )
 
 // A template changes the scope with its name only if it has created that scope, or has monitors on it.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // Each file is named after a version, and has the templates that are new or different in it.

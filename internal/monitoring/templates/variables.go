@@ -4,9 +4,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // variableWrite is the write of one node, by a request or by a file. It decides the variables of the node's templates.

@@ -1,7 +1,7 @@
 // Package relayid defines the values of via, which monitors, nodes and scopes share.
 package relayid
 
-import "github.com/futago/futago"
+import "github.com/futago/futago/internal/futago"
 
 // Leader has the leader check, whatever the node or its scopes say. It is not a valid ID.
 const Leader futago.FacilityID = "_leader"

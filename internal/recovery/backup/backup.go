@@ -14,7 +14,7 @@ import (
 	"encoding/hex"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Format is the version of the file's layout. A reader refuses a higher one.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/backup"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/backup"
 )
 
 const passphrase = "correct horse battery"

@@ -7,8 +7,8 @@ import (
 	"crypto/rand"
 	"encoding/json"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/account"
+	"github.com/futago/futago/internal/access/password"
+	"github.com/futago/futago/internal/futago"
 )
 
 // sealedKeys is keys.json.

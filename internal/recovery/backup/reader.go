@@ -10,7 +10,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Reader reads a backup. Errors about its content are CodeCorrupt, or

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/forecast"
 	"github.com/futago/futago/internal/replica/lost"
-	"github.com/futago/futago/manager/forecast"
 )
 
 // cluster looks beyond this host, whose manager takes part.

@@ -1,12 +1,12 @@
 // Package recovery finds out which failure a host has, and what mends it. It is pure:
-// facts go in, a plan comes out. Package manager/repair gathers the facts and carries
+// facts go in, a plan comes out. Package internal/manager/repair gathers the facts and carries
 // the plan out.
 package recovery
 
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/lost"
 )
 

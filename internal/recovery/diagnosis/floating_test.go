@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestMissingFloatingAddressNeedsAnOperator(t *testing.T) {

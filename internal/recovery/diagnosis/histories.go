@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 )
 
 const (

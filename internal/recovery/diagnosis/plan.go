@@ -54,7 +54,7 @@ const (
 	Troubled    Pattern = "manager-failed" // the manager tries again
 )
 
-// Action is a step that package manager/repair knows how to do.
+// Action is a step that package internal/manager/repair knows how to do.
 type Action string
 
 // The actions.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Options say what is practised, and how the managers are reached.

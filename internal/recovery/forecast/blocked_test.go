@@ -3,8 +3,8 @@ package forecast
 import (
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestOneManagerIsCutOffFromTheVote(t *testing.T) {

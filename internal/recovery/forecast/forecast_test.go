@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // healthy is a cluster led by a, with nothing to wish for.
@@ -109,7 +109,7 @@ func TestTableOfFaults(t *testing.T) {
 			return o
 		},
 	}
-	text, err := os.ReadFile("../../docs/third-vote.md")
+	text, err := os.ReadFile("../../../docs/third-vote.md")
 	if err != nil {
 		t.Fatal(err)
 	}

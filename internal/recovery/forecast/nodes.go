@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // nodes returns what the loss of each pair's node would do to its groups.

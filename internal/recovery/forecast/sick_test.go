@@ -3,8 +3,8 @@ package forecast
 import (
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestPartition_KeepsTheHealthyHost(t *testing.T) {

@@ -3,7 +3,7 @@ package forecast
 import (
 	"math/bits"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // parts is a set of managers, the third vote and the link between the managers.

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
 )
 

@@ -12,8 +12,8 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // Report is what the two histories differ in.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // settlePatience bounds the wait for the other manager's spool.

@@ -14,7 +14,7 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // Entry identifies a log entry. The digest distinguishes it from those of other histories.

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const root = "../../.."

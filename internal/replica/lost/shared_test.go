@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // prunedCluster has only the milestones from 80 to 95.

@@ -8,7 +8,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Limits of one [Change]. They bound the time that apply takes.

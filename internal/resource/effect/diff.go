@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Field is how one field differs. A secret that differs is masked on both sides.

@@ -5,7 +5,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // maxCandidates is the most templates that a site can have, with the shipped ones.

@@ -9,10 +9,10 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 )
 
 // MinPassphrase is account.MinPassword. Apply imports this package, and must not import that one.

@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Never is the cutoff of events that do not expire.

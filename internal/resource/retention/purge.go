@@ -3,7 +3,7 @@ package retention
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // PurgePath is the REST path of a purge.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 var now = time.Date(2027, 1, 4, 0, 0, 0, 0, time.UTC)

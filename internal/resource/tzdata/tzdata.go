@@ -14,12 +14,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 )
 
 const (
-	// BuiltIn is the release in calendar/zone.
+	// BuiltIn is the release in internal/resource/tzdata/zone.
 	BuiltIn = "2026f"
 	// Name is the name of the only Release object.
 	Name = "iana"

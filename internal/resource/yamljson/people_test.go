@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 type form struct {

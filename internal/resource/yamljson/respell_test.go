@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 type respelt struct {

@@ -19,7 +19,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/errplace"
 	"github.com/futago/futago/internal/text/secretref"
 	"github.com/futago/futago/internal/text/textfile"

@@ -5,7 +5,7 @@ package capability
 import (
 	"runtime"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Jobs covers everything in the first release: commands, tasks, transfers and file watches.

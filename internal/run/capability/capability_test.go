@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/capability"
 )
 

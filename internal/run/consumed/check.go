@@ -3,7 +3,7 @@ package consumed
 import (
 	"encoding/json"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // checkVariable carries a [Check] in an order's environment, because older agents refuse an

@@ -8,7 +8,7 @@ package evidence
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Path is the route of the agents' API that takes an [Account].

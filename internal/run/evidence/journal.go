@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // The journal is two files of JSON lines. When the current one is full, it replaces the earlier one.

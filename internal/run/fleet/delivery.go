@@ -7,7 +7,7 @@ import (
 	"io"
 	"strconv"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Delivery sends a served program to a node. It is a transfer, which every released agent can receive.

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Paths of the API. Those below InstallPath need no authentication.

@@ -9,7 +9,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/cluster/enrol"
 )
 
 // The scripts that the commands fetch once they have verified the manager.

@@ -3,7 +3,7 @@ package fleet
 import (
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Forbidden reports whether the host's agent.toml refused a run. An agent of an earlier release,

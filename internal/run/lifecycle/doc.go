@@ -22,5 +22,5 @@
 // # Agents
 //
 // An agent gets its orders by [futago.Run.Topic] with each poll until it has acted on
-// them. The API that serves agents finds them by package manager/agents.
+// them. The API that serves agents finds them by package internal/run/server/agents.
 package runs

@@ -3,7 +3,7 @@ package runs
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Start answers a request for the start of r, nil for "yes", and reports whether r

@@ -3,7 +3,7 @@ package runs
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Table is the runs in the database, as one transaction sees them.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"errors"
 	"io"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

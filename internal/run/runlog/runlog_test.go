@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // summary packs a recording, and lists its unbroken stretches as STREAM FROM+LENGTH.

@@ -5,7 +5,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/runoutput"
 )
 

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/bytetext"
 	"github.com/futago/futago/internal/text/compiled"
 )

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/job/found"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/run/found"
 	"github.com/futago/futago/internal/text/bytetext"
 	"github.com/futago/futago/internal/text/compiled"
 )

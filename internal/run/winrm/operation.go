@@ -3,7 +3,7 @@ package winrm
 import (
 	"context"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Path is the REST route of operations.

@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/internal/run/wincmd"
 	"github.com/futago/futago/internal/run/winrm/winrmtest"
 	"github.com/futago/futago/internal/test/tier"
+	"github.com/futago/futago/internal/text/wincmd"
 )
 
 // slowEcho outlasts an operation timeout of the simulator.

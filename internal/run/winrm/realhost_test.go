@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/text/wincmd"
 )
 
 // TestRealWindows checks what the simulator can only assume. It changes nothing on the host

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/text/wincmd"
 )
 
 // IdleTimeout is how long a host keeps a shell that receives no requests.

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"

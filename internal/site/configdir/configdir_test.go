@@ -10,8 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 )
 
 func TestInventoryInParts(t *testing.T) {

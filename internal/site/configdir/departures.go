@@ -6,10 +6,10 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/repository"
 )
 
 // maxDepartures is for how many scopes that lose nodes a plan looks up the users.

@@ -8,10 +8,10 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
-	"github.com/futago/futago/repository"
 )
 
 // Only the manager can compare a secret with the stored one, so these functions ask it in a dry

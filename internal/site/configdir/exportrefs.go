@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Variable is an environment variable that exported files refer to.

@@ -7,11 +7,11 @@ import (
 	"errors"
 	"reflect"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/repository"
-	"github.com/futago/futago/yamljson"
 )
 
 // Draft builds the files of a directory from objects. Adding an object spoils its secrets.

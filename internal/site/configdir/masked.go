@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/repository"
 )
 
 // markMasked returns a document with mark in place of each masked secret. Other asterisks stay.

@@ -11,22 +11,22 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/loss"
 	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/repository"
-	"github.com/futago/futago/yamljson"
 )
 
 // Change is the planned change of one object, with masked secrets.

@@ -6,8 +6,8 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 )
 

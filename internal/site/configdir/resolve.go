@@ -11,11 +11,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/text/secretref"
 	"github.com/futago/futago/internal/text/textfile"
-	"github.com/futago/futago/yamljson"
 )
 
 // Resolver reads the files of one command, and resolves their secret references. The objects

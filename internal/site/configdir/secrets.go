@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/community"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/trap/community"
 )
 
 // masker masks the secrets of objects. It collects the names of secret job variables, to

@@ -10,20 +10,20 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/origin"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/text/human"
-	"github.com/futago/futago/repository"
-	"github.com/futago/futago/yamljson"
 )
 
 // batchOwners is how many nodes one request gives their templates. Each may get copies of monitors.

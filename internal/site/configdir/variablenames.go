@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/text/secretref"
-	"github.com/futago/futago/yamljson"
 )
 
 var notInVariableName = regexp.MustCompile(`[^A-Z0-9]+`)

@@ -8,11 +8,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
 )
 
 // State is a service's state for customers.

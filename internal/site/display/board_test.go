@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
 )
 
 // world is a site whose nodes web1 and web2 have one check each.

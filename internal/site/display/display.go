@@ -14,12 +14,12 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 	"github.com/futago/futago/internal/text/lazy"
 )
 

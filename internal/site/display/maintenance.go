@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

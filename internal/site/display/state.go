@@ -5,10 +5,10 @@ import (
 	"context"
 	"strconv"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
 )
 
 // maxPages bounds the checks of one service. With more, its state is at best unknown.

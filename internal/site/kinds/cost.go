@@ -3,7 +3,7 @@ package kinds
 import (
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/compiled"
 )

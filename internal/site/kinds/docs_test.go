@@ -18,9 +18,9 @@ import (
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/yamljson"
 )
 
 // examples validates a kind's help example, and the manual's blocks that begin with

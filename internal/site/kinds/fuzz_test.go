@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record/recordtest"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/yamljson"
 )
 
 type clearKeys struct{}

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )

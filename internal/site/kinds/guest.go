@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 )
 

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/record/recordtest"

@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/metric/dashboard"
 	"github.com/futago/futago/internal/monitoring"
@@ -20,7 +21,6 @@ import (
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/resource/tzdata"
 	"github.com/futago/futago/internal/site/display"
-	"github.com/futago/futago/internal/trap/mib"
 )
 
 // All is in dependency order: a kind follows those that it requires.

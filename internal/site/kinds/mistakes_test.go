@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 func TestMistakesNameTheirRepair(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/record/recordtest"

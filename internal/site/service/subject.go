@@ -1,5 +1,5 @@
 // Package subject declares a manager's services, one for each subject. The REST API and the console
-// call them, and manager/internal/serve implements them.
+// call them, and internal/manager/serve implements them.
 package subject
 
 import (
@@ -9,17 +9,19 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/event/volume"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/metric/timeseries"
@@ -37,8 +39,6 @@ import (
 	"github.com/futago/futago/internal/run/evidence"
 	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/internal/run/winrm"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/internal/trap/volume"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/site/situation"
-	"github.com/futago/futago/repository"
 )
 
 // largeSite has scopes of 1,000 nodes with ten monitors each, and one more monitor for each node.

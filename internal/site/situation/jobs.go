@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 func (s *Site) readJobs(ctx context.Context, from Source) error {

@@ -10,11 +10,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/site/situation"
-	"github.com/futago/futago/repository"
 )
 
 func listed[T any](list ...T) func(context.Context) ([]T, error) {

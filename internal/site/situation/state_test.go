@@ -6,9 +6,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/situation"
 )
 

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/dashboard"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/destination"

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/trapview"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
 )
 
 func (b *builder) readFailovers(ctx context.Context) error {

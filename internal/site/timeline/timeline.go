@@ -8,13 +8,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/repository"
 )
 
 // Path is the REST path.

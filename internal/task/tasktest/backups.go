@@ -5,7 +5,7 @@ import (
 	"errors"
 	"io"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // BackupFunc writes the scheduled backup of a manager.

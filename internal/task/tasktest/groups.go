@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/manager/internal/coordinator"
-	"github.com/futago/futago/manager/internal/fencing"
+	"github.com/futago/futago/internal/failover/server/coordinator"
+	"github.com/futago/futago/internal/failover/server/fencing"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm"
 )
 

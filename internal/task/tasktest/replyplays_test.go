@@ -14,17 +14,17 @@ import (
 
 	"github.com/klauspost/compress/snappy"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/access/sso/ssotest"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/record/recordtest"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 func (r reply) serveHTTP(w http.ResponseWriter, req *http.Request) {

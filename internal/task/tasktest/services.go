@@ -7,12 +7,12 @@ import (
 	"net/http/httptest"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/manager/internal/leader"
-	"github.com/futago/futago/manager/internal/serve"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/serve"
+	"github.com/futago/futago/internal/manager/term"
+	"github.com/futago/futago/internal/site/service"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -25,14 +25,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
-	"github.com/futago/futago/manager/internal/catalog"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )

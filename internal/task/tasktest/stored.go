@@ -11,7 +11,7 @@ import (
 
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/metric/timeseries"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/store"
 )
 

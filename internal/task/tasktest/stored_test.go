@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/manager/internal/task/tasktest"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 )
 
 // content lists the open alerts of jobs, groups, checks and rules, the sessions and the groups' states.

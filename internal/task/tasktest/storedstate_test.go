@@ -8,14 +8,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/server/calls"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/manager/internal/calls"
-	"github.com/futago/futago/manager/internal/task/tasktest"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 )
 
 // wantOwnValues checks the nodes' templates, as futago monitor uses shows them.

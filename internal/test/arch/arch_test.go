@@ -183,14 +183,14 @@ var unrepeatable = regexp.MustCompile(`^(time\.(Now|Since|Until|After|AfterFunc|
 
 // outsideApply are the uses that cannot change the result of an entry.
 var outsideApply = map[string]string{
-	"store/checkpoint.go time.NewTicker":          "checkpoints move pages, not content",
-	"store/checkpoint.go time.NewTimer":           "checkpoints move pages, not content",
-	"store/query.go context.WithTimeout":          "the budget of a client's query",
-	"repository/table.go hash/maphash.MakeSeed":   "selects the shard of a map in memory",
-	"internal/text/compiled/queue.go time.Now":    "ranks the searches of checks; apply runs no Search",
-	"internal/text/compiled/queue.go time.Since":  "ranks the searches of checks; apply runs no Search",
-	"internal/text/compiled/search.go time.Since": "ranks the searches of checks; apply runs no Search",
-	"yamljson/scalar.go time.Local":               "reads an operator's file; entries are JSON",
+	"store/checkpoint.go time.NewTicker":              "checkpoints move pages, not content",
+	"store/checkpoint.go time.NewTimer":               "checkpoints move pages, not content",
+	"store/query.go context.WithTimeout":              "the budget of a client's query",
+	"internal/node/table.go hash/maphash.MakeSeed":    "selects the shard of a map in memory",
+	"internal/text/compiled/queue.go time.Now":        "ranks the searches of checks; apply runs no Search",
+	"internal/text/compiled/queue.go time.Since":      "ranks the searches of checks; apply runs no Search",
+	"internal/text/compiled/search.go time.Since":     "ranks the searches of checks; apply runs no Search",
+	"internal/resource/yamljson/scalar.go time.Local": "reads an operator's file; entries are JSON",
 
 	"internal/host/cpuqueue/readers.go time.After":     "the turn of a request; the store only reads its mark",
 	"internal/host/cpuqueue/readers.go time.AfterFunc": "the turn of a request; the store only reads its mark",
@@ -329,7 +329,7 @@ func TestFeatureTable(t *testing.T) {
 	if len(rows) < 2 {
 		t.Fatal("the page does not begin with the table of features")
 	}
-	folders := []string{".", ".", "manager/internal", "httpapi", "cmd/futago"}
+	folders := []string{".", ".", "internal/manager", "httpapi", "cmd/futago"}
 	quoted := regexp.MustCompile("`([^`]+)`")
 	for _, row := range rows[1:] {
 		cells := strings.Split(row, "|")

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // shortestStall is the least delay that counts as a stall.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const slowPattern = `(\w{1,1000})\s[xy]\d`

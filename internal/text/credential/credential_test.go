@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestConnectionStringsInEnv(t *testing.T) {

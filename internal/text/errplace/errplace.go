@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Line is the cause of an error that is in a line of a file. It adds nothing to the error's text.

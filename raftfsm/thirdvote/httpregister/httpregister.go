@@ -18,7 +18,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	hostdial "github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/internal/host/quietconn"
 	"github.com/futago/futago/raftfsm/thirdvote/register"

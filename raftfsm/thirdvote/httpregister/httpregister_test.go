@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 	"github.com/futago/futago/raftfsm/thirdvote/witness"

@@ -3,7 +3,7 @@ package isolation
 import (
 	"context"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )

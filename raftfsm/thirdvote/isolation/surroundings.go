@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/health"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/health"
 	"github.com/futago/futago/probes/icmp"
 	"github.com/futago/futago/probes/tcp"
 )

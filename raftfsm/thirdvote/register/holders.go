@@ -3,7 +3,7 @@ package register
 import (
 	"fmt"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Holders is the set of managers whose logs hold every acknowledged entry, as

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Record is all that the third vote remembers.

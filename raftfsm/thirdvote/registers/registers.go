@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/cluster/single"
 	"github.com/futago/futago/internal/failover/fence/rule"
-	"github.com/futago/futago/internal/failover/single"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/httpregister"

@@ -1,7 +1,7 @@
 package rules
 
 import (
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 )
 

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Scheme begins an address.

@@ -7,7 +7,7 @@ import (
 
 	smb2 "github.com/cloudsoda/go-smb2"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Statuses of a server, see [MS-ERREF] 2.3.1.

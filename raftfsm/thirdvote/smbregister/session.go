@@ -12,8 +12,8 @@ import (
 
 	smb2 "github.com/cloudsoda/go-smb2"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 )
 

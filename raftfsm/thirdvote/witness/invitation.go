@@ -10,7 +10,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/lazy"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // lockDir takes the data directory for this process until the file is closed.

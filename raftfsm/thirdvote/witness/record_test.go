@@ -7,8 +7,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 func TestServer_Record_Life(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // maxTokens bounds how many tokens of one cluster are valid at a time.

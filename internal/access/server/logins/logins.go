@@ -16,7 +16,7 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 const directoryFailing, providerFailing = "directory-failing", "oidc-failing"

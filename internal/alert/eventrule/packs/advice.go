@@ -4,9 +4,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // adviceByWord names the advice of the shipped rules whose names contain one of some words. The first that fits applies.

@@ -6,10 +6,10 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 //go:embed packs.yaml

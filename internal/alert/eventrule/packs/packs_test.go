@@ -7,13 +7,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/eventrule/packs/packstest"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/repository"
 )
 
 func must[T any](v T, err error) T {

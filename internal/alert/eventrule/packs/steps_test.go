@@ -10,9 +10,9 @@ import (
 
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/eventrule/packs/packstest"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/repository"
 )
 
 // ordinary are patterns as sites write them, each with a line that it matches.

@@ -12,8 +12,8 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/host/peer"
-	managerclock "github.com/futago/futago/manager/internal/clock"
-	"github.com/futago/futago/manager/internal/task"
+	managerclock "github.com/futago/futago/internal/manager/clock"
+	"github.com/futago/futago/internal/task"
 )
 
 // refusals are the replies with which receivers, and filters in front of them, object to a message's content.

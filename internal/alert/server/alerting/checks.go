@@ -5,13 +5,13 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/relayid"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/node/relayid"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/task"
 )
 
 // monitorOutline is what dependencies must know of a monitor.

@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // config is the alerting configuration at one moment.

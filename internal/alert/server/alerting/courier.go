@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/acklink"
 	"github.com/futago/futago/internal/alert/eventrule"
@@ -17,11 +16,12 @@ import (
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/server/logalerts"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/manager/internal/logalerts"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // maxThreads is for how many of a mail's alerts it names the earlier mail.

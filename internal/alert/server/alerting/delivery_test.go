@@ -13,14 +13,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/manager/internal/task/tasktest"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/yamljson"
 )
 
 var stormSize = flag.Int("storm", 400, "how many alerts TestSimStorm raises")

@@ -10,12 +10,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/peer"
+	"github.com/futago/futago/internal/recovery/server/takeover"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/takeover"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

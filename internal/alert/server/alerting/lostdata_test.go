@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 func TestSimWarningWithoutDataReachesARouteForUnknown(t *testing.T) {

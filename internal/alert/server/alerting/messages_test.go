@@ -22,16 +22,16 @@ import (
 
 	"github.com/emersion/go-smtp"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/alert/server/alerting"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
-	"github.com/futago/futago/manager/internal/alerting"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/repository"
 )
 
 var updateMessages = flag.Bool("update", false, "TestEveryMessage rewrites "+messagesFile)
@@ -55,7 +55,7 @@ type episode struct {
 func TestEveryMessage(t *testing.T) {
 	office := newPostOffice(t)
 	var file strings.Builder
-	file.WriteString("Written by: go test ./manager/internal/alerting -run TestEveryMessage -update\n")
+	file.WriteString("Written by: go test ./internal/alert/server/alerting -run TestEveryMessage -update\n")
 	file.WriteString("The numbers of alerts are all shown as 1. A chat post is shown only if it differs from the mail.\n")
 	for _, x := range slices.Concat(monitorEpisodes(office.Solo), ruleEpisodes(office.Solo), builtInEpisodes(t)) {
 		fmt.Fprintf(&file, "\n======== %s\n", x.title)

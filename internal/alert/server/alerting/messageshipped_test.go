@@ -15,20 +15,20 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/eventrule/packs"
 	"github.com/futago/futago/internal/alert/eventrule/packs/packstest"
+	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/probes/network"
 )
 
@@ -267,7 +267,7 @@ func ruleEpisodes(s *replicatest.Solo) (list []episode) {
 		hits[0].Host = "" // the samples name various hosts
 		return hits[0].Signal
 	}
-	samples, err := os.ReadFile("../../../internal/alert/eventrule/packs/testdata/events.txt")
+	samples, err := os.ReadFile("../../eventrule/packs/testdata/events.txt")
 	s.Must(err)
 	for line := range strings.Lines(string(samples)) {
 		fields := strings.Split(line, "|")

@@ -12,11 +12,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // quorumGrace is longer than an election on every timing profile.

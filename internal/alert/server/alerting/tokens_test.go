@@ -3,9 +3,9 @@ package alerting_test
 import (
 	"testing"
 
-	"github.com/futago/futago/manager/internal/alerting"
-	"github.com/futago/futago/manager/internal/task/tasktest"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/internal/alert/server/alerting"
+	"github.com/futago/futago/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 )
 
 func TestSimReplacedTokenSurvivesAFailover(t *testing.T) {

@@ -6,11 +6,11 @@ import (
 	"errors"
 
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/manager/safemode"
+	"github.com/futago/futago/internal/monitoring/server/logalerts"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/manager/internal/logalerts"
-	"github.com/futago/futago/manager/internal/safemode"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // WatchNames views the table of the stored MIBs.

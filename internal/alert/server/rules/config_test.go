@@ -6,8 +6,8 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/internal/trap/mib"
 )
 
 func TestOnlyAChangedRuleIsCompiled(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 // Two unregistered hosts of one name share an alert. Once that is resolved, the first has no part in the next one.

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/manager/internal/task"
 )
 
 const (

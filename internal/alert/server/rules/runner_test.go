@@ -10,8 +10,8 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 )
 
 // rig steps a Runner by hand, and is its sink.

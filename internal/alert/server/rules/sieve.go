@@ -7,12 +7,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/event/discard"
+	"github.com/futago/futago/internal/event/trapblock"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/trap/discard"
-	"github.com/futago/futago/internal/trap/trapblock"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/internal/trap/pairing"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/event/pairing"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/store"
 )
 

@@ -1,10 +1,10 @@
 package clusteralerts
 
 import (
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 const agentConflict = "agent-conflict"

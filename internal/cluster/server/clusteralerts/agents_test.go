@@ -3,9 +3,9 @@ package clusteralerts
 import (
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task"
 )
 
 func TestConflictAlertFollowsItsCause(t *testing.T) {

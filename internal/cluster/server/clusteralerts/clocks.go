@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/fact/finding"
-	managerclock "github.com/futago/futago/manager/internal/clock"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
+	managerclock "github.com/futago/futago/internal/manager/clock"
 )
 
 const (

@@ -3,7 +3,7 @@ package clusteralerts
 import (
 	"context"
 
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // legacyCursor is what only a leader of an earlier release reads in the cursor; see [task.Replica.SharedPosition].

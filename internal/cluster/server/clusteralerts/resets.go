@@ -3,9 +3,9 @@ package clusteralerts
 import (
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/failover/reset"
+	"github.com/futago/futago/internal/futago"
 )
 
 // resets reports each reset of a host once, when that host is back.

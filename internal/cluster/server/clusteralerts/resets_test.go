@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task"
 )
 
 func TestEachResetIsReportedOnce(t *testing.T) {

@@ -3,10 +3,10 @@ package clusteralerts
 import (
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/dropped"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/trap/dropped"
+	"github.com/futago/futago/internal/futago"
 )
 
 const diskSpace = "disk-space"

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Kind names this third vote in a status, and Address in place of a register's address.

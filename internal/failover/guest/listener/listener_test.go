@@ -15,9 +15,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/guest/wire"
+	"github.com/futago/futago/internal/futago"
 )
 
 var web = guest.Probe{Name: "web", Process: &guest.Process{Names: []string{"httpd"}}}

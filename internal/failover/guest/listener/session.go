@@ -12,9 +12,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/guest/wire"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

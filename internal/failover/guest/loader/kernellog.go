@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/kmsg"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/kmsg"
 )
 
 // logGroups has the severity of each class of kernel message, by built-in group.

@@ -20,9 +20,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/guest/wire"
+	"github.com/futago/futago/internal/futago"
 )
 
 // queueLength applies to built-in and to other probes separately, so that a busy kprobe

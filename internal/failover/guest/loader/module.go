@@ -12,8 +12,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago/controller/kmsg"
 	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/host/kmsg"
 )
 
 // A file NAME.module in the state directory marks a module as ours, because a module

@@ -13,9 +13,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/guest/wire"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Guests implements guest.Hypervisor.

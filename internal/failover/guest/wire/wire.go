@@ -14,8 +14,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Limits of a line, in bytes.

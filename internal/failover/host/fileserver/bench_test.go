@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/nfs"
 	"github.com/futago/futago/integration/samba"
-	"github.com/futago/futago/monitor/fileserver"
+	"github.com/futago/futago/internal/failover/host/fileserver"
 )
 
 // crowdVar makes this program a thousand monitors, which look so many times together.

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago/integration/lab"
-	"github.com/futago/futago/monitor/fileserver"
+	"github.com/futago/futago/internal/failover/host/fileserver"
 )
 
 // healthy starts monitors of nothing, which never give up.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/exitreason"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestExitLeavesAnEventAndAReason(t *testing.T) {

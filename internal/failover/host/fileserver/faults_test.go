@@ -13,8 +13,8 @@ import (
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/nfs"
 	"github.com/futago/futago/integration/samba"
+	"github.com/futago/futago/internal/failover/host/fileserver"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/monitor/fileserver"
 	"github.com/futago/futago/probes/probetest"
 )
 

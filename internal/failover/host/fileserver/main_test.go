@@ -15,9 +15,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
-	"github.com/futago/futago/monitor/fileserver"
+	"github.com/futago/futago/internal/failover/host/fileserver"
+	"github.com/futago/futago/internal/futago"
 )
 
 // kindVar makes this program a monitor, with its arguments; dirVar is where it registers.

@@ -8,7 +8,7 @@ import (
 	"net/netip"
 	"os"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/probes/nfs"
 	"github.com/futago/futago/probes/samba"
 )

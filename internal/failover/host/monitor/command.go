@@ -12,10 +12,10 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/controller/supervise"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/runstate"
-	"github.com/futago/futago/internal/run/unixscript"
+	"github.com/futago/futago/internal/text/unixscript"
 )
 
 // command looks by a command line of the operator's.

@@ -3,8 +3,8 @@ package watch
 import (
 	"context"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/guest/listener"
+	"github.com/futago/futago/internal/futago"
 )
 
 // watchGuest returns the check of a guest_probe monitor. A record triggers it immediately.

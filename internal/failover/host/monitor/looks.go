@@ -6,8 +6,8 @@ import (
 	"os"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/health"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/health"
 	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/probes/disk"
 	"github.com/futago/futago/probes/http"

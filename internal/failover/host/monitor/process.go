@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/watch/procs"
+	"github.com/futago/futago/internal/failover/host/monitor/procs"
+	"github.com/futago/futago/internal/futago"
 )
 
 // process looks whether a process runs. It follows that to its end, and has its monitor look

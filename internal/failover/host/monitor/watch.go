@@ -8,9 +8,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/watch/procs"
-	"github.com/futago/futago/health"
+	"github.com/futago/futago/internal/failover/host/monitor/procs"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/health"
 	"github.com/futago/futago/probes/link"
 )
 

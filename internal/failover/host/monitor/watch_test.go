@@ -19,9 +19,9 @@ import (
 	"go.uber.org/goleak"
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/watch"
 	"github.com/futago/futago/integration/samba"
+	"github.com/futago/futago/internal/failover/host/monitor"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 )
 

@@ -5,9 +5,9 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
 )
 
 // ConfigName is the file with which a host opts in. It lies where a manager's host has futago.toml.

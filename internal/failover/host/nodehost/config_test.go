@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
 )
 
 func TestLoad(t *testing.T) {

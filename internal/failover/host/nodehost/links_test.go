@@ -3,7 +3,7 @@ package nodehost
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestOnlyAnInterfaceThatHasWorkedCounts(t *testing.T) {

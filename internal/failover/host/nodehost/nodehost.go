@@ -14,19 +14,19 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/uplink"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/controller"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/groups/report"
-	"github.com/futago/futago/health"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/controller"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/grouplink"
 	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/failover/host/report"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/host/health"
 )
 
 const (

@@ -13,12 +13,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent"
 	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/agent/uplink"
-	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
 )
 
 // failurePause limits the rate of failed requests, because hundreds of nodes may be waiting for one election.

@@ -7,8 +7,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Condition is what an observation has found.

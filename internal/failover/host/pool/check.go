@@ -8,9 +8,9 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/watch"
-	"github.com/futago/futago/health"
+	"github.com/futago/futago/internal/failover/host/monitor"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/health"
 	"github.com/futago/futago/probes/dns"
 	httpprobe "github.com/futago/futago/probes/http"
 	"github.com/futago/futago/probes/icmp"

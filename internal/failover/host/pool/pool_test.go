@@ -16,9 +16,9 @@ import (
 
 	"golang.org/x/net/dns/dnsmessage"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/lb"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // director applies a pool's plans to a table in memory.

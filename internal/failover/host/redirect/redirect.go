@@ -11,8 +11,8 @@ import (
 	"github.com/google/nftables/expr"
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Rule redirects the packets of one service.

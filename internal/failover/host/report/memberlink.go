@@ -9,8 +9,8 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
 )
 
 // memberLink is the route of a manager's host.

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // Path is where managers take reports on the member link.

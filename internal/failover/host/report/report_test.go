@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Reports go over one connection, however long the orders are: each new one costs a TLS

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // refusalPause limits the rate of requests while managers refuse them.

@@ -11,9 +11,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/address"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/controller/address"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // floating is an address that goes with the group. The kernel answers for it only as long as

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/internal/observe"
 	"github.com/futago/futago/internal/failover/drbd"
+	"github.com/futago/futago/internal/failover/host/observe"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

@@ -17,13 +17,13 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/controller/supervise"
 	"github.com/futago/futago/internal/failover/exitreason"
 	"github.com/futago/futago/internal/failover/verdict"
-	"github.com/futago/futago/internal/run/unixscript"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/text/unixscript"
 )
 
 // execution is an exec resource: scripts, and what they leave running.

@@ -9,10 +9,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/supervise"
-	"github.com/futago/futago/groups/internal/observe"
-	"github.com/futago/futago/internal/run/unixscript"
+	"github.com/futago/futago/internal/controller/supervise"
+	"github.com/futago/futago/internal/failover/host/observe"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/unixscript"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago/groups/internal/observe"
+	"github.com/futago/futago/internal/failover/host/observe"
 )
 
 // queryTimeout bounds a question to systemd or libvirt. Their silence is no failure of a resource.

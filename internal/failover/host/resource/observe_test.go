@@ -9,13 +9,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
-	"github.com/futago/futago/groups/internal/observe"
+	"github.com/futago/futago/internal/failover/host/observe"
 	"github.com/futago/futago/internal/failover/ocf"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/yamljson"
 )
 
 func must(t *testing.T, err error) {

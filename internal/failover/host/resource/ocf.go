@@ -15,9 +15,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/internal/observe"
+	"github.com/futago/futago/internal/failover/host/observe"
 	"github.com/futago/futago/internal/failover/ocf"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/credential"
 )
 

@@ -8,10 +8,10 @@ import (
 
 	"github.com/moby/ipvs"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/internal/connsync"
-	"github.com/futago/futago/groups/internal/pool"
+	"github.com/futago/futago/internal/failover/host/connsync"
+	"github.com/futago/futago/internal/failover/host/pool"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/futago"
 )
 
 // revisitDelay is the interval of retries, and of polling servers that are about to leave the table.

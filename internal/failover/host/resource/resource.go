@@ -1,6 +1,6 @@
 // Package resource starts and stops what a failover group consists of: floating addresses,
 // scripts, units of systemd, file systems, virtual services. It does what it is told; when, and
-// in which order, is for groups/host to say.
+// in which order, is for internal/failover/host to say.
 //
 // A new kind of resource is a file of its own with a function like the others in kinds,
 // and a line there. It also implements observe.Observer and observe.Prober.
@@ -13,10 +13,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/groups/internal/observe"
+	"github.com/futago/futago/internal/failover/host/observe"
 	"github.com/futago/futago/internal/failover/verdict"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/controllerlink"
 )
 
 // Resource is one thing on this host that a group starts and stops. Start, Stop and Force

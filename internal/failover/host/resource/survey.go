@@ -11,14 +11,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/internal/observe"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/drbd"
+	"github.com/futago/futago/internal/failover/host/observe"
 	"github.com/futago/futago/internal/failover/mirror"
 	"github.com/futago/futago/internal/failover/ocf"
 	"github.com/futago/futago/internal/failover/unitgraph"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Every kind answers on a host that does not run its group.

@@ -13,10 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/internal/observe"
+	"github.com/futago/futago/internal/failover/host/observe"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/yamljson"
 )
 
 func wantPresence(t *testing.T, r Resource, c observe.Context, want futago.Presence) {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago/groups/internal/observe"
+	"github.com/futago/futago/internal/failover/host/observe"
 	"github.com/futago/futago/internal/failover/unitgraph"
 )
 

@@ -17,10 +17,10 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/groups/internal/pool"
+	"github.com/futago/futago/internal/failover/host/pool"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // virtualService is a service in the kernel's IPVS table, with its real servers. The table does

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

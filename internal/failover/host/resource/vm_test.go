@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups/internal/observe"
+	"github.com/futago/futago/internal/failover/host/observe"
+	"github.com/futago/futago/internal/futago"
 )
 
 // fakeVirsh answers in the formats of libvirt 9, from the files beside it. Without the file state,

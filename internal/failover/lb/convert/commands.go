@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/run/unixscript"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/unixscript"
 )
 
 // commandLine returns the command of script or misc_path for a shell.

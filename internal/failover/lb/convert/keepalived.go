@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 var methods = map[string]futago.VirtualForwarding{"NAT": futago.ForwardNAT, "DR": futago.ForwardDR, "TUN": futago.ForwardTun}

@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // expand returns a selector for each address of a range like 192.0.2.1-9, 192.0.2.1-192.0.2.9 or

@@ -3,7 +3,7 @@ package convert
 import (
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const maxDepth = 16

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/run/unixscript"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/unixscript"
 )
 
 // maxTracked bounds the passes over the file.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/futago"
 )
 
 // maxFindings bounds what an agent can report for one role.

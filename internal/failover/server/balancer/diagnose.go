@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/lb"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task"
 )
 
 // inspectionTime is how long a diagnosis waits for agents.

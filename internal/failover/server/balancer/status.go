@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/failover/lb"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // Status returns all virtual services.

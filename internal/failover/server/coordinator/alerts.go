@@ -9,16 +9,16 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/cluster/server/outages"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/failover/placement"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/outage"
-	"github.com/futago/futago/manager/internal/outages"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // The names of the built-in alerts.

@@ -10,12 +10,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/failover/placement"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
 

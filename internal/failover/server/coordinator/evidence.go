@@ -3,8 +3,8 @@ package coordinator
 import (
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
 )
 
 // runsHealthy reports whether every resource runs under the current grant, and the latest check of

@@ -4,9 +4,9 @@ import (
 	"context"
 	"sync"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence"
-	"github.com/futago/futago/manager/internal/fencing"
+	"github.com/futago/futago/internal/failover/server/fencing"
+	"github.com/futago/futago/internal/futago"
 )
 
 // takeDevices runs a fencer for each node that has a fence device. The caller holds mu.

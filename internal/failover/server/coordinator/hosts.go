@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/selfcheck"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // hostsInterval is the shortest time between two readings of the hosts' conditions.

@@ -4,10 +4,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/selfcheck"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestOnlyAnUnsharedNetworkFaultCounts(t *testing.T) {

@@ -3,9 +3,9 @@ package coordinator
 import (
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // leaseNews is how long after an outage of the managers a host may take to report the restart that it caused.

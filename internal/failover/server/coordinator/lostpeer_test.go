@@ -6,12 +6,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/failover/placement"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
 )
 

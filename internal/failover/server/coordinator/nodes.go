@@ -6,14 +6,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/manager/internal/fencing"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/failover/placement"
+	"github.com/futago/futago/internal/failover/server/fencing"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task"
 )
 
 // Report records the report of a manager's host and returns its orders. It is a long poll: it returns

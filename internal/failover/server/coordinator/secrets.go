@@ -1,8 +1,8 @@
 package coordinator
 
 import (
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
 )

@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/manager/internal/coordinator"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/failover/server/coordinator"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 func TestSimSilentHostIsNotShownAsRunning(t *testing.T) {

@@ -6,9 +6,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/failover/placement"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestSilentHostCannotTakeOver(t *testing.T) {

@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/failover/selfcheck"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Situation is what decides how long a manager waits before it fences.

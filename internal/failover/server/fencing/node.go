@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/fence/rule"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task"
 )
 
 // ForNode returns a fencer for a node of a pair, which only the leader runs. It shares this one's

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 // VerdictFile is the name of the file in which a manager keeps the results of using its devices.

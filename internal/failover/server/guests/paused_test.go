@@ -6,9 +6,9 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/failover/server/guests"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/manager/internal/guests"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 func TestSimPausedGuest(t *testing.T) {

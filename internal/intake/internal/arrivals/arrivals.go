@@ -4,7 +4,7 @@ package arrivals
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 type appender interface {

@@ -3,10 +3,10 @@ package filecheck_test
 import (
 	"testing"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/server/filecheck"
 	"github.com/futago/futago/internal/run/capability"
-	"github.com/futago/futago/manager/internal/filecheck"
 )
 
 func TestOldAgents(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"sync"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/task"
 )
 
 // maxKnownSessions bounds the memory of a RepairGate.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )

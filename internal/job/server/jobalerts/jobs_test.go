@@ -8,13 +8,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/resource/yamljson"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/yamljson"
 )
 
 const payUnit = "{id: pay, notify: [start, end], jobs: [{id: transfer, approval: {question: 'Pay?'}}, {id: tidy, notify: [end], approval: {question: 'Tidy?'}}]}"

@@ -6,14 +6,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/jobfact"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/ledger"
 )
 
 const (

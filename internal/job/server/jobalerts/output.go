@@ -9,14 +9,14 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/job/found"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/run/found"
 	"github.com/futago/futago/internal/run/runoutput"
+	"github.com/futago/futago/internal/run/server/runsecrets"
 	"github.com/futago/futago/internal/text/bytetext"
 	"github.com/futago/futago/internal/text/charset"
 	"github.com/futago/futago/internal/text/credential"
-	"github.com/futago/futago/manager/internal/runsecrets"
 )
 
 const (

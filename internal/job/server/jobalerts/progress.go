@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact/jobfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // progress notifies the starts and normal ends that jobs ask for. It reports whether all fitted the round.

@@ -10,11 +10,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/ledger"
 )
 
 // inboxPage is how many missed starts, waivers and closed alerts a round reads of each.

@@ -3,10 +3,10 @@ package jobalerts
 import (
 	"context"
 
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/manager/internal/ledger"
 )
 
 // noteReplaced marks the unfinished work whose file has been replaced, so that its alert advises no retry.

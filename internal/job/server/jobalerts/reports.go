@@ -3,7 +3,7 @@ package jobalerts
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // report is an event of the job engine: an end, a missed deadline, or else a start.

@@ -5,9 +5,9 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/manager/internal/ledger"
 )
 
 // sameOutage is the time within which missed starts of several business days are one piece of news.

@@ -9,20 +9,20 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/jobfact"
-	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/fact/runfact"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/server/ledger"
+	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/ledger"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/repository"
-	"github.com/futago/futago/triggers"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

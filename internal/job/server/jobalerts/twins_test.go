@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/manager/internal/ledger"
 )
 
 // setTwin adds a trigger whose pattern differs, but matches the same files.

@@ -9,14 +9,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/runsecrets"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/run/server/runsecrets"
+	"github.com/futago/futago/internal/task"
 )
 
 // Ledger reads one replica.

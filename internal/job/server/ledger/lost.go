@@ -4,12 +4,12 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/repository"
 )
 
 // HeldByLoss reports whether a session waits for a decision about a lost history. It runs nothing,

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // UndecidedWithin returns the nested work of some sessions that awaits a decision about an unknown outcome.

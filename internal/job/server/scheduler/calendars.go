@@ -4,11 +4,11 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/manager/internal/ledger"
 )
 
 // ClosedToFile returns the closed calendars that would keep the session of an arrival from loading its file.

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
-	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/triggers"
+	"github.com/futago/futago/internal/job/trigger"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
+	"github.com/futago/futago/internal/task"
 )
 
 // ManualStarts returns a start for each requested day, as the unit's schedule would have made it.

@@ -5,12 +5,12 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/manager/internal/ledger"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
 

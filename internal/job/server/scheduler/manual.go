@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/jobs"
-	"github.com/futago/futago/triggers"
+	"github.com/futago/futago/internal/job/engine"
+	"github.com/futago/futago/internal/job/trigger"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 )
 
 // Manual is a start by an operator, with the values that a trigger would have supplied.

@@ -8,13 +8,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/run/unixscript"
-	"github.com/futago/futago/manager/internal/ledger"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/triggers"
+	"github.com/futago/futago/internal/job/server/ledger"
+	"github.com/futago/futago/internal/job/trigger"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/text/unixscript"
 )
 
 // nestedOrOwn returns the start that makes up a run which another unit started on a day, or else the unit's own.

@@ -5,12 +5,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/manager/internal/ledger"
+	"github.com/futago/futago/internal/job/server/ledger"
+	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/store"
-	"github.com/futago/futago/triggers"
 )
 
 // refusePlanned keeps a run from being made up while its schedule will still start it. Otherwise

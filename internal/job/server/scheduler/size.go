@@ -1,9 +1,9 @@
 package scheduler
 
 import (
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/limits"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
 )
 
 // CheckSize rejects a session that would exceed the limit on runs. The engine checks again

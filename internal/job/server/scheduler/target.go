@@ -3,12 +3,12 @@ package scheduler
 import (
 	"context"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/ledger"
 )
 
 // Target returns the work that an operation means: by its ID, by one of its sessions, or by a unit

@@ -5,13 +5,13 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/job/found"
+	"github.com/futago/futago/internal/job/engine"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/jobs"
+	"github.com/futago/futago/internal/run/found"
 )
 
 // refuseMissingValue refuses a plan in which a job needs a variable from one that has not found it, and does

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/manager/internal/ledger"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/job/server/ledger"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
+	"github.com/futago/futago/internal/task"
 )
 
 // Warnings says whether an earlier day is still owed than that of a session by hand, and whether

@@ -7,16 +7,16 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/server/ledger"
+	"github.com/futago/futago/internal/job/server/scheduler"
+	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/ledger"
-	"github.com/futago/futago/manager/internal/scheduler"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/triggers"
 )
 
 const (

@@ -4,9 +4,9 @@ import (
 	"context"
 	"reflect"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/triggers"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/trigger"
+	"github.com/futago/futago/internal/task"
 )
 
 // compiledSet is all triggers under one state of the calendars.

@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/repository"
 	"github.com/futago/futago/store"
-	"github.com/futago/futago/triggers"
 )
 
 const (

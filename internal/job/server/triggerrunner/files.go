@@ -9,12 +9,12 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/consumed"
-	"github.com/futago/futago/manager/agents"
+	"github.com/futago/futago/internal/run/server/agents"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/repository"
 )
 
 // ready loads the triggers for an agent's request. The caller holds mu.

@@ -8,10 +8,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/consumed"
-	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -5,10 +5,10 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // noteIgnored keeps the name of a file for the operator who enables its trigger. The caller holds mu.

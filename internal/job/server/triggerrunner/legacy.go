@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/raftfsm/command"

@@ -5,12 +5,12 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/evidence"
-	"github.com/futago/futago/manager/internal/ledger"
 )
 
 // RecordLostFiles makes each file unknown work that an agent has reported to a lost history alone.

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/fact/runfact"
-	"github.com/futago/futago/triggers"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/trigger"
 )
 
 const (

@@ -13,14 +13,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/agent/watch"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/server/scheduler"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/manager/internal/scheduler"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
 )

@@ -10,18 +10,18 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/runfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/server/ledger"
+	"github.com/futago/futago/internal/job/server/scheduler"
+	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/task"
 	patterns "github.com/futago/futago/internal/text/compiled"
-	"github.com/futago/futago/manager/internal/ledger"
-	"github.com/futago/futago/manager/internal/scheduler"
-	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/triggers"
 )
 
 // Runner evaluates triggers for one leadership term. The state machine rejects a transition

@@ -8,13 +8,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/fact/workfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/engine"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/consumed"
-	"github.com/futago/futago/jobs"
 )
 
 // pruneProgress makes the records follow the watches. That of a removed trigger goes to its

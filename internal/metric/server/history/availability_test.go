@@ -7,16 +7,16 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/repository"
 )
 
 func checked(node futago.FacilityID, monitor string, at time.Time, up bool) monitoring.Sample {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 func TestBacklogKeepsEverySampleInOrder(t *testing.T) {

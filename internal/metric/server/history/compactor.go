@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/samples"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

@@ -13,13 +13,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // sawtooth is the minute of the hour.

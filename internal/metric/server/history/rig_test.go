@@ -13,17 +13,17 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/repository"
 )
 
 var epoch = time.Date(2026, 1, 5, 0, 0, 0, 0, time.UTC)

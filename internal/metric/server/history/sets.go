@@ -12,13 +12,13 @@ import (
 
 	"github.com/klauspost/compress/s2"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/memlimit"
 	"github.com/futago/futago/internal/limits/share"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/samples"
-	"github.com/futago/futago/memlimit"
 )
 
 const (

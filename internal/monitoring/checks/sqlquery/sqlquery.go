@@ -10,7 +10,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (

@@ -16,8 +16,8 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/monitoring/device"
-	"github.com/futago/futago/internal/trap/mib"
 )
 
 var (

@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"

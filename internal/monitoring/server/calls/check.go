@@ -4,13 +4,13 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/cluster/server/outages"
 	"github.com/futago/futago/internal/fact/jobfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/outages"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

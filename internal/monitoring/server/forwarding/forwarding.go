@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/server/rules"
+	"github.com/futago/futago/internal/manager/safemode"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/manager/internal/rules"
-	"github.com/futago/futago/manager/internal/safemode"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 const sequence = "destinations"

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

@@ -16,7 +16,7 @@ import (
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 // pageStep is a moment in a request's exchange with the receiver.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring/destination"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 // Receivers restart and throttle, and their destinations are renamed meanwhile. That loses nothing and tells nobody.

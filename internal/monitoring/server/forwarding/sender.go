@@ -8,18 +8,18 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/community"
+	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/safemode"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/trap/community"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/manager/internal/safemode"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

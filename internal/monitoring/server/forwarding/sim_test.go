@@ -14,13 +14,13 @@ import (
 
 	"github.com/klauspost/compress/snappy"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 // sink keeps the bytes that a destination has taken.

@@ -9,11 +9,11 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // starts has the start of each derived rule, by monitor.

@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/gap"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 const (

@@ -11,17 +11,17 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/safemode"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/manager/internal/safemode"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/task"
 )
 
 // startPace is the time between the first checks of new instances.

@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 )
 
 func TestReloadFollowsWhatChanged(t *testing.T) {

@@ -5,12 +5,12 @@ import (
 	"context"
 	"encoding/json"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks"
 	"github.com/futago/futago/internal/monitoring/device"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 func watchProfiles(names *task.View[*mib.Table]) *task.View[*device.Set] {

@@ -8,17 +8,17 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/cluster/server/outages"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
+	"github.com/futago/futago/internal/monitoring/server/queries"
+	"github.com/futago/futago/internal/monitoring/server/senders"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/manager/internal/outages"
-	"github.com/futago/futago/manager/internal/queries"
-	"github.com/futago/futago/manager/internal/senders"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

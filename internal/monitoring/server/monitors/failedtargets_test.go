@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 // wantRule compares what a channel was told of a rule.

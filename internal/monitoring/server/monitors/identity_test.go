@@ -12,13 +12,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/manager/internal/task/tasktest"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 // simDevice is a device with an SNMP agent and an SSH server.

@@ -6,14 +6,14 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/cpuqueue"
+	"github.com/futago/futago/internal/host/memlimit"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks"
+	"github.com/futago/futago/internal/monitoring/server/calls"
 	"github.com/futago/futago/internal/text/charset"
-	"github.com/futago/futago/manager/internal/calls"
-	"github.com/futago/futago/memlimit"
 )
 
 // maxInFlight bounds sockets and memory. Targets that timed out last time get only half,

@@ -4,12 +4,12 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/server/queries"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/queries"
-	"github.com/futago/futago/repository"
 )
 
 // sampling is when an instance began on this leader, and when it last delivered samples.

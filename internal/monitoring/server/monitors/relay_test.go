@@ -9,13 +9,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
-	"github.com/futago/futago/manager/internal/task/tasktest"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 // branch has simulated agents, which the test's goroutine steps once a second.

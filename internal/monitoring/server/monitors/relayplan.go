@@ -9,14 +9,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/text/charset"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/manager/internal/task"
 )
 
 // maxRelayedBytes keeps the checks of one via well within the answer that an agent reads.

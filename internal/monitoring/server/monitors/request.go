@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/run/signin"

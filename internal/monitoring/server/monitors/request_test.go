@@ -7,7 +7,7 @@ import (
 
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 func TestSimTestOfANodeWithoutAgent(t *testing.T) {

@@ -4,11 +4,11 @@ import (
 	"context"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/promalert"
+	"github.com/futago/futago/internal/monitoring/server/queries"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/queries"
 )
 
 // alertsOnOtherNodes reports whether the instance is the only one of an alerting rule over all

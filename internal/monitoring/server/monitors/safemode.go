@@ -6,9 +6,9 @@ import (
 	"errors"
 	"time"
 
+	"github.com/futago/futago/internal/manager/safemode"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/safemode"
 )
 
 var errSuspended = errors.New("the monitor is suspended in safe mode; see futago status")

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 func watchNames() *task.View[*mib.Table] {

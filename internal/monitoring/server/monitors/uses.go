@@ -3,7 +3,7 @@ package monitors
 import (
 	"reflect"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 // network has a host at each address up to the returned number.

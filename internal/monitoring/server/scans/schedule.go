@@ -13,8 +13,8 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/text/human"
-	"github.com/futago/futago/manager/internal/task"
 )
 
 const (

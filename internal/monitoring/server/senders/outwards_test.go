@@ -13,7 +13,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/monitoring/promalert"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 // bodies collects the distinct messages that a host is sent.

@@ -25,7 +25,7 @@ import (
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/monitoring/destination"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -11,17 +11,17 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/cluster/server/outages"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/monitoring/gap"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/samples"
-	"github.com/futago/futago/manager/internal/outages"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

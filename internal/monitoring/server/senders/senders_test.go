@@ -5,13 +5,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/promalert"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -11,13 +11,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/account"
-	"github.com/futago/futago/backup"
+	"github.com/futago/futago/internal/access/password"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/backup"
+	"github.com/futago/futago/internal/recovery/server/backups"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/manager/internal/backups"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 func TestSimBackups(t *testing.T) {

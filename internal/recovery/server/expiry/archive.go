@@ -9,9 +9,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/task"
 )
 
 var errArchive = errors.New("the archive cannot be written")

@@ -6,14 +6,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/clock"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/manager/internal/clock"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest"
 )
 
 const years = 5 * 365 * retention.Day

@@ -6,7 +6,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 // settledAfter exceeds the longest deduplication window. Older events only change when a

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/manager/clock"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/manager/internal/clock"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
 

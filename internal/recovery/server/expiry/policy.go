@@ -4,9 +4,9 @@ import (
 	"context"
 	"reflect"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 var errPolicyChanged = futago.Errorf(futago.CodeConflict, "the retention policy has changed").WithAction("repeat the request")

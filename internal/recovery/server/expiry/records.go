@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/retention"

@@ -12,14 +12,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/retention"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
-	"github.com/futago/futago/manager/internal/coordinator"
+	"github.com/futago/futago/internal/failover/placement"
+	"github.com/futago/futago/internal/failover/server/coordinator"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -8,8 +8,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/host/atomicfile"
 )
 
 const groupsFile = "takeover-groups.json"

@@ -9,16 +9,16 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/evidence"
-	"github.com/futago/futago/manager/internal/ledger"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/manager/internal/task/tasktest"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/task/tasktest"
+	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
 )
 

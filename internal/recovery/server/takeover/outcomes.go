@@ -6,13 +6,13 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/evidence"
 	"github.com/futago/futago/internal/run/runoutput"
-	"github.com/futago/futago/manager/internal/ledger"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
 

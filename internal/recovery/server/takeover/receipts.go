@@ -7,13 +7,13 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/entry"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/repository"
 )
 
 const (

@@ -8,15 +8,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/server/takeover"
+	"github.com/futago/futago/internal/task/tasktest"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/manager/internal/takeover"
-	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
 )
 

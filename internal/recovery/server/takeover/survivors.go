@@ -9,12 +9,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/clusterfact"
+	"github.com/futago/futago/internal/futago"
 )
 
 // StartRun asks for the start of a run on a node that the agent serves.

@@ -32,10 +32,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/manager/agents"
-	"github.com/futago/futago/memlimit"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/memlimit"
+	"github.com/futago/futago/internal/run/server/agents"
 )
 
 // held is how many agents the benchmark has: what a manager must bear.

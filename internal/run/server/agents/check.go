@@ -6,7 +6,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Bounds of what an agent may say. A host has more addresses than one would think:

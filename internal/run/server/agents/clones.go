@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 var errCloned = futago.Errorf(futago.CodeUnavailable, "another process may be using this agent's certificate").

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // separateHosts is the advice for two hosts that match one node.

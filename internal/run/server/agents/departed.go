@@ -3,7 +3,7 @@ package agents
 import (
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // spreadsToReturn is the longest backoff of an agent from a standby, in multiples of the spread of all agents.

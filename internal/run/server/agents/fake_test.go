@@ -14,7 +14,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // mismatches indexes the connected agents that do not serve the nodes that they seem meant for.

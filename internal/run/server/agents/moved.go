@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // enrolments is implemented by an [Index] that also knows the enrolled agents. It answers from memory.

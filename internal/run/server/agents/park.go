@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // welcomeCost is how far apart parked polls are answered. The answer and the next poll take a manager about that much

@@ -3,7 +3,7 @@ package agents
 import (
 	"fmt"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func specific(p futago.Platform) bool {

@@ -3,8 +3,8 @@ package agents
 import (
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/capability"
 )
 

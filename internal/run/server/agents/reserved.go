@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // mayServe returns which nodes an agent serves, and what is wrong with that. An agent with an ordinary

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Nodes A2 and X2 are another site's, with the names and addresses of A and of X, which moves between hosta and hostb.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Host returns a poll with those names of the host that count: by which it was known when the

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // A node that moves between hosts has a standby agent, which is idle or stopped on purpose.

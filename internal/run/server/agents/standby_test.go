@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 func (h *host) problem() string { return h.l.Status([]futago.Agent{h.Agent})[0].Problem }

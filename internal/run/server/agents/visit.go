@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // visit is a poll that is being answered. While it waits, there is a timer and no

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // wakePause is how long a datagram counts: an agent that has not polled since is on its

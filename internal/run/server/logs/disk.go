@@ -14,8 +14,8 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/run/runlog"
 )
 

@@ -13,13 +13,13 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/jobfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/run/runlog"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

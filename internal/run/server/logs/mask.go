@@ -5,11 +5,11 @@ import (
 	"context"
 	"io"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/jobfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/runlog"
-	"github.com/futago/futago/manager/internal/runsecrets"
+	"github.com/futago/futago/internal/run/server/runsecrets"
 )
 
 // Open returns the packed log of a run that has ended, with its secrets masked, or why there is none.

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/runlog"
 )
 

@@ -9,7 +9,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/bytetext"
 )

@@ -3,7 +3,7 @@ package remote
 import (
 	"testing"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/runoutput"
 )
 

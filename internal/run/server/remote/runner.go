@@ -8,15 +8,15 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/server/filecheck"
+	"github.com/futago/futago/internal/job/server/jobalerts"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/manager/internal/filecheck"
-	"github.com/futago/futago/manager/internal/jobalerts"
-	"github.com/futago/futago/manager/internal/logs"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/run/server/logs"
+	"github.com/futago/futago/internal/task"
 )
 
 // Agent is the agent ID in the grants of runs without an agent.

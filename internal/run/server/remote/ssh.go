@@ -19,10 +19,10 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
-	"github.com/futago/futago/internal/run/unixscript"
+	"github.com/futago/futago/internal/text/unixscript"
 )
 
 // drainTime is how long output is read after an exit, because a daemon may keep the streams open.

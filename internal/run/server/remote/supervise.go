@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/manager/internal/takeover"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/recovery/server/takeover"
 )
 
 const (

@@ -11,11 +11,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/run/wincmd"
 	"github.com/futago/futago/internal/run/winrm"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/text/wincmd"
 )
 
 // maxOutage is how long a host may be unreachable before its run becomes indeterminate.

@@ -8,15 +8,15 @@ import (
 	"maps"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/recovery/server/takeover"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/runoutput"
+	"github.com/futago/futago/internal/run/server/logs"
+	"github.com/futago/futago/internal/run/server/runsecrets"
 	"github.com/futago/futago/internal/run/winrm"
-	"github.com/futago/futago/manager/internal/logs"
-	"github.com/futago/futago/manager/internal/runsecrets"
-	"github.com/futago/futago/manager/internal/takeover"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -12,14 +12,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/text/bytetext"
 	"github.com/futago/futago/internal/text/credential"
 	"github.com/futago/futago/internal/text/lazy"
-	"github.com/futago/futago/manager/internal/task"
 )
 
 // maxFinders is how many runs of a job that finds secrets are read: the newest on the node of the output, and as many on any node.

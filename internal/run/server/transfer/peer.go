@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/cluster/link"
+	"github.com/futago/futago/internal/futago"
 )
 
 // PeerPath is the route on the member link where managers exchange parts.

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/manager/files"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/run/server/files"
+	"github.com/futago/futago/internal/task"
 )
 
 const (

@@ -13,10 +13,10 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/amapi"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/importer"
 	"github.com/futago/futago/internal/text/lazy"
 )

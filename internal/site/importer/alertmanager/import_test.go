@@ -12,12 +12,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record/recordtest"
 	"github.com/futago/futago/internal/site/importer/alertmanager"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/repository"
 )
 
 var now = time.Date(2027, 1, 4, 1, 0, 0, 0, time.UTC) // a Monday, at 10:00 in Tokyo

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/run/unixscript"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/unixscript"
 )
 
 // action converts what a job does. If it cannot, the job becomes an approval, so that its successors wait for a person.

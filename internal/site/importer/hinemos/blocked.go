@@ -3,7 +3,7 @@ package hinemos
 import (
 	"slices"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // protect keeps deadlines and stops from starting what comes after a job that is not fully converted.

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/jobs"
+	"github.com/futago/futago/internal/job/engine"
 )
 
 func deadlineXML(must string, operation int) string {

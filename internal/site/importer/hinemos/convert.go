@@ -12,15 +12,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 	"github.com/futago/futago/internal/site/importer"
-	"github.com/futago/futago/repository"
 )
 
 // Options are what an export does not say.

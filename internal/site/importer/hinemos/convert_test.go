@@ -14,14 +14,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/event/mib"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
-	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/repository"
-	"github.com/futago/futago/triggers"
+	"github.com/futago/futago/internal/node"
 )
 
 const sampleDir = "testdata/export-7.1"

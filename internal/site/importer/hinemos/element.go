@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 )
 
 // Export is a Hinemos configuration with the names and codes of the XML export. It can be converted once.

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
-	"github.com/futago/futago/internal/run/unixscript"
-	"github.com/futago/futago/triggers"
+	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/trigger"
+	"github.com/futago/futago/internal/text/unixscript"
 )
 
 func (c *converter) allKicks() []*element {

@@ -11,11 +11,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/site/importer"
 	_ "github.com/futago/futago/internal/site/kinds" // completes the validation of monitors
-	"github.com/futago/futago/repository"
 )
 
 // The effects of a [Note].

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/repository"
-	"github.com/futago/futago/yamljson"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 func site() Site {

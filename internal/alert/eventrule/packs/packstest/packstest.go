@@ -8,9 +8,9 @@ import (
 
 	"github.com/gosnmp/gosnmp"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/intake/snmptrap"
-	"github.com/futago/futago/intake/syslog"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/intake/snmptrap"
+	"github.com/futago/futago/internal/intake/syslog"
 )
 
 // Receive passes an event of the packs' testdata/events.txt through the real decoder.

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/futago/futago/controller/kmsg"
+	"github.com/futago/futago/internal/host/kmsg"
 )
 
 // Host is what is known of the processes here. All that a program follows share one, and so
