@@ -41,7 +41,7 @@ type Options struct {
 type agent struct {
 	cfg   config.Agent
 	log   *slog.Logger
-	quiet *quiet.Log
+	quiet *loglimit.Log
 	id    *identity.Identity
 	up    *uplink.Uplink
 	tell  reporter
@@ -74,7 +74,7 @@ func Run(ctx context.Context, o Options) error {
 
 // serve runs the agent under one identity, until ctx ends or the host is enrolled again.
 func serve(ctx context.Context, o Options, j *journal.Journal) (err error) {
-	a := &agent{cfg: o.Config, log: o.Logger.With("component", "agent"), quiet: quiet.New(time.Now)}
+	a := &agent{cfg: o.Config, log: o.Logger.With("component", "agent"), quiet: loglimit.New(time.Now)}
 	if a.id, a.up, err = connect(o.Config); err != nil {
 		return err
 	}

@@ -32,7 +32,7 @@ func (r reporter) Put(ctx context.Context, path string, data []byte, again func(
 // note looks for the refusals that the next poll must not wait out: the manager does not know this agent,
 // as after a re-election, or it postpones a start.
 func (r reporter) note(err error) {
-	if fact.Is(fact.InError(err), finding.PollFirst) || uplink.StartWaits(err) {
+	if fact.Is(fact.InError(err), clusterfact.PollFirst) || uplink.StartWaits(err) {
 		select {
 		case r.unseen <- struct{}{}:
 		default:

@@ -96,11 +96,11 @@ func (a *API) auditOperation(api huma.API) {
 		OperationID: "list-audit", Path: access.AuditPath, Tags: []string{"accounts"}, Summary: "List the audit trail",
 		Description: "Changes, sign-ins and refused requests, newest first.",
 	}
-	r := rest.For(routerOf(a, api), func(c rest.Caller) subject.Accounts { return c.Accounts })
-	rest.Handle(r, op, rest.Only(futago.RoleAdmin), func(ctx context.Context, accounts subject.Accounts, in *input) (access.Page, error) {
+	r := rest.For(routerOf(a, api), func(c rest.Caller) service.Accounts { return c.Accounts })
+	rest.Handle(r, op, rest.Only(futago.RoleAdmin), func(ctx context.Context, accounts service.Accounts, in *input) (access.Page, error) {
 		page, err := accounts.AuditTrail(ctx, in.Query)
 		empty := err == nil && len(page.Entries) == 0
-		rest.WarnOfGap(ctx, r, retention.Changes, subject.Search{From: in.From, To: in.To, Empty: empty})
+		rest.WarnOfGap(ctx, r, retention.Changes, service.Search{From: in.From, To: in.To, Empty: empty})
 		return page, err
 	})
 }

@@ -47,7 +47,7 @@ func withAudit(a *API, op *huma.Operation, f handler) handler {
 }
 
 // differencesIn returns what an operation's output says about nodes and scopes.
-func differencesIn(out reflect.Value) []repository.Difference {
+func differencesIn(out reflect.Value) []node.Difference {
 	switch reply := out.Interface().(type) {
 	case *body[Imported]:
 		return reply.Body.Differences

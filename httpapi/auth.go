@@ -125,7 +125,7 @@ type authenticator struct {
 	throttle    *throttle
 	directories directoryCache
 	sso         singleSignOn
-	quiet       *quiet.Log
+	quiet       *loglimit.Log
 	// known are passwords that were right, by their keyed hash, so that a client
 	// which sends one with each request does not cost 64 MiB of hashing each time.
 	mu    sync.Mutex
@@ -145,7 +145,7 @@ const (
 func newAuthenticator(o Options) *authenticator {
 	a := &authenticator{
 		o: o, throttle: newThrottle(o.Now, tooManyPasswords), known: map[[32]byte]time.Time{}, checking: map[[32]byte]chan struct{}{},
-		directories: directoryCache{throttle: newThrottle(o.Now, tooManyPasswords), lookups: make(chan struct{}, maxLookups)}, quiet: quiet.New(o.Now),
+		directories: directoryCache{throttle: newThrottle(o.Now, tooManyPasswords), lookups: make(chan struct{}, maxLookups)}, quiet: loglimit.New(o.Now),
 	}
 	a.sso = singleSignOn{a: a, throttle: newThrottle(o.Now, tooManyRefusals), devices: newThrottle(o.Now, tooManyDeviceCodes)}
 	return a
@@ -175,7 +175,7 @@ func (a *authenticator) token(ctx context.Context, text string) (caller, error) 
 		return a.session(ctx, session)
 	}
 	bad := futago.Errorf(futago.CodeUnauthorized, "the token is not valid").WithAction("create one with futago token create")
-	id, hash, ok := account.SplitToken(text)
+	id, hash, ok := password.SplitToken(text)
 	if !ok {
 		return caller{}, bad
 	}
@@ -187,7 +187,7 @@ func (a *authenticator) token(ctx context.Context, text string) (caller, error) 
 		if err != nil {
 			return t, err
 		}
-		if !account.SameHash(t.SecretHash, hash) {
+		if !password.SameHash(t.SecretHash, hash) {
 			return t, bad
 		}
 		return t, a.checkEnd(ctx, t)
@@ -258,13 +258,13 @@ func (a *authenticator) basic(r *http.Request, name, password string) (caller, e
 
 // password checks a name and a password. That a name does not exist shows
 // neither in the answer nor in its time.
-func (a *authenticator) password(r *http.Request, name, password string) (futago.User, error) {
+func (a *authenticator) password(r *http.Request, name, given string) (futago.User, error) {
 	u, err := a.user(r.Context(), name)
 	if err != nil {
 		return futago.User{}, err
 	}
 	mac := hmac.New(sha256.New, a.o.SessionKey[:])
-	for _, s := range []string{"known password", u.PasswordHash, name, password} {
+	for _, s := range []string{"known password", u.PasswordHash, name, given} {
 		writeFramed(mac, s)
 	}
 	sum := [32]byte(mac.Sum(nil))
@@ -279,7 +279,7 @@ func (a *authenticator) password(r *http.Request, name, password string) (futago
 		if d, _, err := a.directoryOf(r.Context(), name); err != nil {
 			return u, err
 		} else if d != nil {
-			return a.directoryPassword(r, name, password, sum)
+			return a.directoryPassword(r, name, given, sum)
 		}
 	}
 	if a.recall(sum) {
@@ -291,7 +291,7 @@ func (a *authenticator) password(r *http.Request, name, password string) (futago
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), hashTimeout)
 	defer cancel()
-	err = account.CheckPassword(ctx, u.PasswordHash, password)
+	err = password.CheckPassword(ctx, u.PasswordHash, given)
 	end(futago.CodeOf(err) == futago.CodeUnauthorized)
 	if err != nil {
 		return futago.User{}, err

@@ -28,9 +28,9 @@ func TestCredentials(t *testing.T) {
 		"half a token":       {"Bearer " + viewer[:len(viewer)-1], 401},
 		"unknown token":      {"Bearer fgt_0000000000000000.AAAA", 401},
 		"no token at all":    {"Bearer", 401},
-		"password":           {"Basic " + base64.StdEncoding.EncodeToString([]byte("mai:"+password)), 200},
+		"password":           {"Basic " + base64.StdEncoding.EncodeToString([]byte("mai:"+testPassword)), 200},
 		"wrong password":     {"Basic " + base64.StdEncoding.EncodeToString([]byte("mai:wrong")), 401},
-		"no such user":       {"Basic " + base64.StdEncoding.EncodeToString([]byte("tom:"+password)), 401},
+		"no such user":       {"Basic " + base64.StdEncoding.EncodeToString([]byte("tom:"+testPassword)), 401},
 		"no base64":          {"Basic §", 401},
 		"other scheme":       {"Digest x", 401},
 	} {
@@ -75,17 +75,17 @@ func TestGuessing(t *testing.T) {
 		// another one out, nor go on with the next name.
 		wantStatus(t, try(fmt.Sprintf("user%d", i), "wrong"), 401)
 	}
-	a := try("mai", password)
+	a := try("mai", testPassword)
 	p := wantProblem(t, a, http.StatusTooManyRequests, futago.CodeUnavailable)
 	if a.header.Get("Retry-After") == "" || !strings.Contains(p.Action, "wait") {
 		t.Errorf("got %+v, Retry-After %q", p, a.header.Get("Retry-After"))
 	}
 	wantStatus(t, s.get(t, "/api/v1/whoami"), 200) // tokens are not guessed at
 	s.clock.add(4 * time.Second)
-	wantStatus(t, try("mai", password), 200)
+	wantStatus(t, try("mai", testPassword), 200)
 	wantStatus(t, try("mai", "wrong"), 401) // a right one does not clear the count
 	wantStatus(t, try("mai", "wrong"), http.StatusTooManyRequests)
-	wantStatus(t, try("mai", password), 200) // what was right within a minute costs nothing
+	wantStatus(t, try("mai", testPassword), 200) // what was right within a minute costs nothing
 	s.clock.add(11 * time.Minute)
 	wantStatus(t, try("mai", "wrong"), 401)
 	wantStatus(t, try("mai", "wrong"), 401)
@@ -115,7 +115,9 @@ func TestManySignInsAtOnce(t *testing.T) {
 
 func TestPasswordChangeEndsWhatIsRemembered(t *testing.T) {
 	s := newServer(t)
-	who := func() int { return s.do(t, request{path: "/api/v1/whoami", user: "mai", password: password}).status }
+	who := func() int {
+		return s.do(t, request{path: "/api/v1/whoami", user: "mai", password: testPassword}).status
+	}
 	for range 2 {
 		if got := who(); got != 200 {
 			t.Fatalf("status %d with the right password", got)
@@ -134,7 +136,7 @@ func TestPasswordChangeEndsWhatIsRemembered(t *testing.T) {
 // signIn gets a session's cookie.
 func (s *server) signIn(t *testing.T) *http.Cookie {
 	t.Helper()
-	a := s.form(t, "/sign-in", url.Values{"name": {"mai"}, "password": {password}}, nil)
+	a := s.form(t, "/sign-in", url.Values{"name": {"mai"}, "password": {testPassword}}, nil)
 	wantStatus(t, a, http.StatusSeeOther)
 	c, err := http.ParseSetCookie(a.header.Get("Set-Cookie"))
 	if err != nil {
@@ -216,7 +218,7 @@ func TestOtherSites(t *testing.T) {
 	for _, h := range []http.Header{cross, origin} {
 		wantProblem(t, s.with(t, c, "POST", "/api/v1/switch", h), 403, futago.CodeForbidden)
 		for _, path := range []string{"/sign-in", "/sign-out"} {
-			if a := s.form(t, path, url.Values{"name": {"mai"}, "password": {password}}, h); a.status != 403 || a.header.Get("Set-Cookie") != "" {
+			if a := s.form(t, path, url.Values{"name": {"mai"}, "password": {testPassword}}, h); a.status != 403 || a.header.Get("Set-Cookie") != "" {
 				t.Errorf("%s from another site: %d", path, a.status)
 			}
 		}

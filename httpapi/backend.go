@@ -55,11 +55,11 @@ type Backend interface {
 	DeleteCalendar(ctx context.Context, a Actor, name string) error
 
 	// Repository returns the present nodes and scopes; secrets are sealed in it.
-	Repository(ctx context.Context) (*repository.Index, error)
+	Repository(ctx context.Context) (*node.Index, error)
 	// ChangeRepository lets edit make a change, and returns what it did. Where others
 	// change the repository meanwhile, edit is called again with what is there then, so
 	// that it must do the same each time. Plain secrets are sealed.
-	ChangeRepository(ctx context.Context, a Actor, edit func(*repository.Edit) error) ([]repository.Difference, error)
+	ChangeRepository(ctx context.Context, a Actor, edit func(*node.Edit) error) ([]node.Difference, error)
 
 	Registration(ctx context.Context) (futago.Registration, error)
 	// PutRegistration replaces the rules; the revision is as with PutIntakeSettings.
@@ -109,7 +109,7 @@ type Backend interface {
 	Backup(ctx context.Context, passphrase string, begin func(ctx context.Context, name string) io.Writer) error
 	// Diary is what all hosts' processes logged since a time. Diag writes the
 	// archive for those who help, as Backup writes its file; there is no secret in it.
-	Diary(ctx context.Context, since time.Time) (diary.Report, error)
+	Diary(ctx context.Context, since time.Time) (processlog.Report, error)
 	Diag(ctx context.Context, since time.Time, begin func(ctx context.Context, name string) io.Writer) error
 
 	RunBackend

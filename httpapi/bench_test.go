@@ -59,10 +59,10 @@ func BenchmarkConsole(b *testing.B) {
 // indexed has the index of its nodes ready, as a manager has.
 type indexed struct {
 	*fake
-	x *repository.Index
+	x *node.Index
 }
 
-func (i indexed) Repository(context.Context) (*repository.Index, error) { return i.x, nil }
+func (i indexed) Repository(context.Context) (*node.Index, error) { return i.x, nil }
 
 // BenchmarkPages measures what a page of events costs beside the database.
 func BenchmarkPages(b *testing.B) {

@@ -177,7 +177,7 @@ func TestConsoleInABrowser(t *testing.T) {
 
 	b.open("https://" + address + "/?kind=syslog")
 	b.until("document.title", "Sign in – Futago a")
-	b.eval(`document.querySelector("[name=name]").value = "mai"; document.querySelector("[name=password]").value = "` + password + `"; document.querySelector(".sign-in button").click()`)
+	b.eval(`document.querySelector("[name=name]").value = "mai"; document.querySelector("[name=password]").value = "` + testPassword + `"; document.querySelector(".sign-in button").click()`)
 	b.until("document.title", "Events – Futago a")
 	b.until("location.search", "?kind=syslog") // where the reader wanted to go
 

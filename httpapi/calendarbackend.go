@@ -34,7 +34,7 @@ func (b calendarBackend) GetObject(ctx context.Context, k resource.Kind, name st
 	return resource.Object{Name: name, Revision: resource.Revision(doc), Value: doc}, err
 }
 
-func (b calendarBackend) ChangeObjects(ctx context.Context, a subject.Actor, k resource.Kind, c resource.Change) ([]resource.Object, error) {
+func (b calendarBackend) ChangeObjects(ctx context.Context, a service.Actor, k resource.Kind, c resource.Change) ([]resource.Object, error) {
 	if k != kinds.Calendars || len(c.Set) > 1 || c.IfMatch+c.IfNoneMatch != "" {
 		return nil, rest.ErrUnsupported
 	}
@@ -56,19 +56,19 @@ func (calendarBackend) References(context.Context, resource.Kind, string) ([]res
 	return nil, rest.ErrUnsupported
 }
 
-func (calendarBackend) SetJobUnits(context.Context, subject.Actor, []futago.JobUnit) ([]string, error) {
+func (calendarBackend) SetJobUnits(context.Context, service.Actor, []futago.JobUnit) ([]string, error) {
 	return nil, rest.ErrUnsupported
 }
 
-func (calendarBackend) AddJob(context.Context, subject.Actor, batch.Addition) (batch.Added, error) {
+func (calendarBackend) AddJob(context.Context, service.Actor, batch.Addition) (batch.Added, error) {
 	return batch.Added{}, rest.ErrUnsupported
 }
 
-func (calendarBackend) SetTriggers(context.Context, subject.Actor, []futago.Trigger) ([]string, error) {
+func (calendarBackend) SetTriggers(context.Context, service.Actor, []futago.Trigger) ([]string, error) {
 	return nil, rest.ErrUnsupported
 }
 
-func (calendarBackend) SetGroups(context.Context, subject.Actor, []futago.Group) ([]string, error) {
+func (calendarBackend) SetGroups(context.Context, service.Actor, []futago.Group) ([]string, error) {
 	return nil, rest.ErrUnsupported
 }
 

@@ -74,7 +74,7 @@ func TestKeysOfManagersAgree(t *testing.T) {
 	for range 2 {
 		s := newServer(t)
 		id, text, hash := "0011223344556677", "fgt_0011223344556677.fixed", ""
-		_, hash, _ = account.SplitToken(text)
+		_, hash, _ = password.SplitToken(text)
 		s.fake.tokens[id] = futago.Token{ID: id, Name: "root", Role: futago.RoleAdmin, SecretHash: hash}
 		a := s.do(t, request{method: http.MethodPost, path: "/api/v1/tokens", body: `{"name":"ci","role":"viewer"}`, key: aKey, token: text})
 		ids, tokens = append(ids, s.fake.actors[0].Proposal), append(tokens, string(a.body))

@@ -143,7 +143,7 @@ func (w write) apply(ctx context.Context, k resource.Kind, c resource.Change) ([
 			return nil, err
 		}
 	}
-	return w.to.objects().ChangeObjects(ctx, subject.Actor(w.who), k, c)
+	return w.to.objects().ChangeObjects(ctx, service.Actor(w.who), k, c)
 }
 
 // keepExisting is the query parameter of [write.addMissing] and [createMissingToken].

@@ -104,9 +104,9 @@ func (a *API) mountPages(r chi.Router, reads console.Options) {
 			return console.Caller{Name: c.name, Role: c.role, Check: c.check}, err
 		},
 		Changes: func(r *http.Request, key string) (console.Changes, error) { return admitForm(r, key) },
-		Actor: func(r *http.Request, key string) (subject.Actor, error) {
+		Actor: func(r *http.Request, key string) (service.Actor, error) {
 			f, err := admitForm(r, key)
-			return subject.Actor(f.actor), err
+			return service.Actor(f.actor), err
 		},
 		Timeline: func(r *http.Request, q timeline.Query, zone *time.Location) (timeline.Page, error) {
 			c, err := who(r)

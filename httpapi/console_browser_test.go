@@ -26,7 +26,7 @@ func TestSessionInABrowser(t *testing.T) {
 	}()
 	b.open(s.URL + "/sessions/n1")
 	b.until("document.title", "Sign in – Futago a")
-	b.eval(`document.querySelector("[name=name]").value = "mai"; document.querySelector("[name=password]").value = "` + password + `"; document.querySelector(".sign-in button").click()`)
+	b.eval(`document.querySelector("[name=name]").value = "mai"; document.querySelector("[name=password]").value = "` + testPassword + `"; document.querySelector(".sign-in button").click()`)
 	b.until("document.title", "nightly n1 – Futago a")
 	if got := b.eval("document.querySelectorAll('main script, main img').length"); got != "0" {
 		t.Errorf("%s elements of somebody else's are in the page", got)

@@ -25,7 +25,7 @@ type stillCluster struct {
 }
 
 type stillGroups struct {
-	subject.Groups
+	service.Groups
 	services []lb.Service
 }
 
@@ -65,7 +65,7 @@ func newStillCluster(t *testing.T) *stillCluster {
 func TestConsoleClusterNumbers(t *testing.T) {
 	b, still := browsertest.New(t), newStillCluster(t)
 	api, err := httpapi.New(httpapi.Options{
-		Backend: still, Services: subject.Services{Groups: stillGroups{services: still.services}},
+		Backend: still, Services: service.Services{Groups: stillGroups{services: still.services}},
 		Gatherer: prometheus.NewRegistry(), Version: "test", Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
@@ -81,7 +81,7 @@ func TestConsoleClusterNumbers(t *testing.T) {
 	}()
 	b.Open(s.URL + "/cluster")
 	b.Fill("[name=name]", "mai")
-	b.Fill("[name=password]", password)
+	b.Fill("[name=password]", testPassword)
 	b.Click(".sign-in button", "")
 	b.See(".who", "mai")
 	for name, path := range map[string]string{"cluster": "/cluster", "groups": "/groups", "group": "/groups/managers", "lb": "/lb", "guests": "/guests"} {

@@ -262,7 +262,7 @@ func TestSigningIn(t *testing.T) {
 		t.Errorf("/live: %d", a.status)
 	}
 	for next, want := range map[string]string{"": "/", "/events/7": "/events/7", "//evil.example": "/", "https://evil.example/": "/"} {
-		a := s.form(t, "/sign-in", url.Values{"name": {"mai"}, "password": {password}, "next": {next}}, nil)
+		a := s.form(t, "/sign-in", url.Values{"name": {"mai"}, "password": {testPassword}, "next": {next}}, nil)
 		if got := a.header.Get("Location"); a.status != 303 || got != want {
 			t.Errorf("next %q: %d to %q", next, a.status, got)
 		}
@@ -290,7 +290,7 @@ func TestSigningIn(t *testing.T) {
 func TestSignInWithoutDatabase(t *testing.T) {
 	f := newFake()
 	s := serveAs(t, f, starting{f})
-	a := s.form(t, "/sign-in", url.Values{"name": {"mai"}, "password": {password}}, nil)
+	a := s.form(t, "/sign-in", url.Values{"name": {"mai"}, "password": {testPassword}}, nil)
 	if a.status != 503 {
 		t.Errorf("status %d", a.status)
 	}

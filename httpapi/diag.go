@@ -29,9 +29,9 @@ func (a *API) diagOperations(api huma.API) {
 		OperationID: "diary", Path: "/api/v1/diary", Tags: []string{"status"}, Summary: "Get the process logs",
 		Description: "The process log of this manager's host, and those of the other members. Each uses its own host's clock; " +
 			"subtract clock_offset to merge them in order.",
-	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, in *sinceInput) (*body[diary.Report], error) {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, in *sinceInput) (*body[processlog.Report], error) {
 		r, err := a.o.Backend.Diary(ctx, a.since(in))
-		return &body[diary.Report]{r}, err
+		return &body[processlog.Report]{r}, err
 	})
 	read(a, api, huma.Operation{
 		OperationID: "diag", Path: "/api/v1/diag", Tags: []string{"status"}, Summary: "Download a support bundle",

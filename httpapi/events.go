@@ -93,7 +93,7 @@ func (a *API) eventOperations(api huma.API) {
 			server{a}.Warn(ctx, fact.Text(page.Reading[i]))
 		}
 		empty := err == nil && len(page.Events) == 0 && page.Next == 0 && in.After == 0
-		rest.WarnOfGap(ctx, server{a}, retention.Events, subject.Search{From: in.From, To: in.To, Empty: empty})
+		rest.WarnOfGap(ctx, server{a}, retention.Events, service.Search{From: in.From, To: in.To, Empty: empty})
 		page.Events = community.Events(callerOf(ctx).role, page.Events)
 		if page.Events == nil {
 			page.Events = []futago.Event{}

@@ -371,8 +371,8 @@ func (f *fake) Backup(ctx context.Context, passphrase string, begin func(context
 	return err
 }
 
-func (f *fake) Diary(_ context.Context, since time.Time) (diary.Report, error) {
-	return diary.Report{ReportedBy: "a", Since: since, Now: at, Parts: []diary.Part{{Member: "a", Records: []diary.Record{{At: at, Message: "hello"}}}}}, nil
+func (f *fake) Diary(_ context.Context, since time.Time) (processlog.Report, error) {
+	return processlog.Report{ReportedBy: "a", Since: since, Now: at, Parts: []processlog.Part{{Member: "a", Records: []processlog.Record{{At: at, Message: "hello"}}}}}, nil
 }
 
 func (f *fake) Diag(ctx context.Context, since time.Time, begin func(context.Context, string) io.Writer) error {
@@ -423,12 +423,12 @@ func (c *clock) add(d time.Duration) {
 	c.now = c.now.Add(d)
 }
 
-const password = "correct horse battery"
+const testPassword = "correct horse battery"
 
 // passwordHash is of the password at the least cost, for hashing is slow on purpose.
 var passwordHash = func() string {
 	salt, enc := []byte("0123456789abcdef"), base64.RawStdEncoding
-	return "$argon2id$v=19$m=64,t=1,p=1$" + enc.EncodeToString(salt) + "$" + enc.EncodeToString(argon2.IDKey([]byte(password), salt, 1, 64, 1, 32))
+	return "$argon2id$v=19$m=64,t=1,p=1$" + enc.EncodeToString(salt) + "$" + enc.EncodeToString(argon2.IDKey([]byte(testPassword), salt, 1, 64, 1, 32))
 }()
 
 func newServer(t *testing.T) *server {
@@ -473,7 +473,7 @@ func serveAs(t *testing.T, f *fake, b httpapi.Backend) *server {
 	s := &server{fake: f, tokens: map[futago.Role]string{}, clock: &clock{now: at}}
 	s.api = newAPI(t, b, s.clock.Now)
 	for _, role := range []futago.Role{futago.RoleAdmin, futago.RoleOperator, futago.RoleViewer} {
-		id, text, hash := account.NewToken()
+		id, text, hash := password.NewToken()
 		f.tokens[id] = futago.Token{ID: id, Name: string(role), Role: role, SecretHash: hash}
 		s.tokens[role] = text
 	}

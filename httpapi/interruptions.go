@@ -27,7 +27,7 @@ func (a *API) noteInterruptions(ctx context.Context, leaving futago.MemberID) (w
 		}
 		var texts []string
 		for _, run := range runs {
-			texts = append(texts, fact.Text(finding.RunInterrupted.New(run)))
+			texts = append(texts, fact.Text(clusterfact.RunInterrupted.New(run)))
 		}
 		for _, text := range warning.Values(texts) {
 			server{a}.Warn(ctx, text)

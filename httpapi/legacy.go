@@ -40,9 +40,9 @@ func anyKey() *huma.Schema {
 	return &huma.Schema{Type: huma.TypeString, MaxLength: new(maxNameLength)}
 }
 
-func defineMany[T any](id string, set func(subject.Objects, context.Context, subject.Actor, []T) ([]string, error)) setter {
+func defineMany[T any](id string, set func(service.Objects, context.Context, service.Actor, []T) ([]string, error)) setter {
 	return setWith(setter{id: id, maxBytes: maxUnitBytes}, func(ctx context.Context, w write, list []T) (PutUnit, error) {
-		warnings, err := set(w.to.objects(), ctx, subject.Actor(w.who), list)
+		warnings, err := set(w.to.objects(), ctx, service.Actor(w.who), list)
 		return PutUnit{orEmpty(warnings)}, err
 	})
 }
@@ -72,7 +72,7 @@ func nodeCollection() collection {
 }
 
 func putNodes(ctx context.Context, w write, nodes []NodeView) (Imported, error) {
-	out, err := w.edit(ctx, w.who, func(e *repository.Edit) error {
+	out, err := w.edit(ctx, w.who, func(e *node.Edit) error {
 		if resource.RequestOf(ctx).CreatesScopes {
 			x, err := w.o.Backend.Repository(ctx)
 			if err != nil {
@@ -104,7 +104,7 @@ func scopeCollection() collection {
 		get:  getWith("With its own members, as it can be sent back.", findScope),
 		put: setWith(setter{doc: "Its nodes are its own members, without those of the scopes below it.", maxBytes: maxScopeBytes},
 			func(ctx context.Context, w write, s futago.Scope) (Imported, error) {
-				out, err := w.edit(ctx, w.who, func(e *repository.Edit) error { return e.PutScope(s) })
+				out, err := w.edit(ctx, w.who, func(e *node.Edit) error { return e.PutScope(s) })
 				return out.Body, err
 			}),
 		patch:  scopePatcher(),
@@ -178,7 +178,7 @@ func unitCollection() collection {
 				doubts, err := w.to.PutJobUnit(ctx, w.who, u)
 				return PutUnit{orEmpty(doubts)}, err
 			}),
-		putMany: defineMany("set-units", subject.Objects.SetJobUnits),
+		putMany: defineMany("set-units", service.Objects.SetJobUnits),
 		remove: remover{doc: "Its sessions continue, and stay in the history.", write: func(ctx context.Context, w write) error {
 			return w.to.DeleteJobUnit(ctx, w.who, futago.JobID(w.name))
 		}},
@@ -195,7 +195,7 @@ func triggerCollection() collection {
 			func(ctx context.Context, w write, t futago.Trigger) (nothing, error) {
 				return nothing{}, w.to.PutTrigger(ctx, w.who, t)
 			}),
-		putMany: defineMany("", subject.Objects.SetTriggers),
+		putMany: defineMany("", service.Objects.SetTriggers),
 		remove:  remover{doc: "Sessions that it has started continue.", write: func(ctx context.Context, w write) error { return w.to.DeleteTrigger(ctx, w.who, w.name) }},
 	}
 }
@@ -211,7 +211,7 @@ func groupCollection() collection {
 		put: setWith(setter{doc: putDoc}, func(ctx context.Context, w write, g futago.Group) (nothing, error) {
 			return nothing{}, w.to.PutGroup(ctx, w.who, g)
 		}),
-		putMany: defineMany("", subject.Objects.SetGroups),
+		putMany: defineMany("", service.Objects.SetGroups),
 		remove:  remover{doc: "It must be stopped first.", write: func(ctx context.Context, w write) error { return w.to.DeleteGroup(ctx, w.who, w.name) }},
 	}
 }

@@ -50,7 +50,7 @@ func (a *API) memberOperations(api huma.API) {
 }
 
 // setMember makes a node one of a scope's own members, or not.
-func setMember(ctx context.Context, w write, node futago.FacilityID, member bool) (reply *body[Imported], _ error) {
+func setMember(ctx context.Context, w write, nodeID futago.FacilityID, member bool) (reply *body[Imported], _ error) {
 	current := func(ctx context.Context) (resource.Object, error) {
 		return w.snapshotOf(ctx, objectKey{kinds.Scopes, w.name})
 	}
@@ -59,11 +59,11 @@ func setMember(ctx context.Context, w write, node futago.FacilityID, member bool
 		if err != nil {
 			return err
 		}
-		s.Nodes = slices.DeleteFunc(slices.Clone(s.Nodes), func(id futago.FacilityID) bool { return id == node })
+		s.Nodes = slices.DeleteFunc(slices.Clone(s.Nodes), func(id futago.FacilityID) bool { return id == nodeID })
 		if member {
-			s.Nodes = append(s.Nodes, node)
+			s.Nodes = append(s.Nodes, nodeID)
 		}
-		reply, err = w.edit(ctx, w.who, func(e *repository.Edit) error { return e.PutScope(s) })
+		reply, err = w.edit(ctx, w.who, func(e *node.Edit) error { return e.PutScope(s) })
 		return err
 	})
 	return reply, err

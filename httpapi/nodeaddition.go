@@ -44,7 +44,7 @@ func (a *API) nodeAdditionOperation(api huma.API) {
 			}
 			request.Along = []resource.Objects{{Kind: alert.Silences, Set: []json.RawMessage{doc}}}
 		}
-		return a.edit(ctx, who, func(e *repository.Edit) error {
+		return a.edit(ctx, who, func(e *node.Edit) error {
 			x, err := a.o.Backend.Repository(ctx)
 			if err != nil {
 				return err
@@ -55,7 +55,7 @@ func (a *API) nodeAdditionOperation(api huma.API) {
 }
 
 // addNode adds a node that the repository x lacks, and its missing scopes.
-func addNode(e *repository.Edit, x *repository.Index, n NodeView) error {
+func addNode(e *node.Edit, x *node.Index, n NodeView) error {
 	_, exists := x.Node(n.ID)
 	if exists {
 		return fmt.Errorf("node %s: %w", n.ID, resource.ErrPrecondition)
@@ -71,7 +71,7 @@ func addNode(e *repository.Edit, x *repository.Index, n NodeView) error {
 }
 
 // addScopes adds the scopes that nodes list, and the repository x lacks.
-func addScopes(e *repository.Edit, x *repository.Index, nodes ...NodeView) error {
+func addScopes(e *node.Edit, x *node.Index, nodes ...NodeView) error {
 	var listed []futago.FacilityID
 	for i := range nodes {
 		if nodes[i].Scopes != nil {

@@ -60,10 +60,10 @@ func patchTemplates(merged, patch mergepatch.Object) {
 	}
 }
 
-func viewOfNode(x *repository.Index, owners templates.Survey, n futago.Node) NodeView {
+func viewOfNode(x *node.Index, owners templates.Survey, n futago.Node) NodeView {
 	listed := append([]futago.FacilityID{}, x.ListedIn(n.ID)...)
 	n.Templates = owners.Of(n.ID)
-	return NodeView{Node: repository.MaskedNode(n), Scopes: &listed}
+	return NodeView{Node: node.MaskedNode(n), Scopes: &listed}
 }
 
 // findNode returns a node with masked secrets, and as it is stored.
@@ -125,7 +125,7 @@ func listScopes(ctx context.Context, b Backend) (list []ScopeView, _ error) {
 	}
 	for _, s := range x.Scopes() {
 		list = append(list, ScopeView{
-			ID: s.ID, Name: s.Name, Description: s.Description, Parent: s.Parent, BuiltIn: repository.BuiltIn(s.ID), Count: len(x.Nodes(s.ID)),
+			ID: s.ID, Name: s.Name, Description: s.Description, Parent: s.Parent, BuiltIn: node.BuiltIn(s.ID), Count: len(x.Nodes(s.ID)),
 		})
 	}
 	return list, nil
@@ -155,12 +155,12 @@ func (a *API) remove(ctx context.Context, who Actor, path string, scope bool) er
 	if isNode && scope || isScope && !scope {
 		return futago.Errorf(futago.CodeNotFound, "%s is a node where a scope is expected, or the reverse", id).WithAction("see GET %s and GET %s", nodesPath, scopesPath)
 	}
-	_, err = a.edit(ctx, who, func(e *repository.Edit) error { return e.Remove(id) })
+	_, err = a.edit(ctx, who, func(e *node.Edit) error { return e.Remove(id) })
 	return err
 }
 
 // repository returns the index to read from.
-func (a *API) repository(ctx context.Context, c Consistent) (*repository.Index, error) {
+func (a *API) repository(ctx context.Context, c Consistent) (*node.Index, error) {
 	if err := a.verify(ctx, c); err != nil {
 		return nil, err
 	}
@@ -168,7 +168,7 @@ func (a *API) repository(ctx context.Context, c Consistent) (*repository.Index, 
 }
 
 // edit makes a change, and answers with what it did.
-func (a *API) edit(ctx context.Context, who Actor, f func(*repository.Edit) error) (*body[Imported], error) {
+func (a *API) edit(ctx context.Context, who Actor, f func(*node.Edit) error) (*body[Imported], error) {
 	out, change := Imported{DryRun: resource.RequestOf(ctx).DryRun}, a.o.Backend.ChangeRepository
 	if out.DryRun && a.o.Services.Objects == nil {
 		change = a.foresee

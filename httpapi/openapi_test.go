@@ -165,7 +165,7 @@ func TestStandbyRefusesChanges(t *testing.T) {
 
 func TestJoinPath(t *testing.T) {
 	s := newServer(t)
-	if a := s.do(t, request{method: http.MethodPost, path: cluster.JoinPath}); string(a.body) != "joined" {
+	if a := s.do(t, request{method: http.MethodPost, path: member.JoinPath}); string(a.body) != "joined" {
 		t.Errorf("got %d %s", a.status, a.body)
 	}
 }

@@ -14,10 +14,10 @@ import (
 type Options struct {
 	Backend Backend
 	// Services are what a manager offers beyond Backend. Other programs leave them empty.
-	Services subject.Services
+	Services service.Services
 	// Gatherer gives the manager's own metrics to /metrics.
 	Gatherer prometheus.Gatherer
-	// Join answers cluster.JoinPath; it has its own authentication. Nil serves
+	// Join answers member.JoinPath; it has its own authentication. Nil serves
 	// no joins.
 	Join http.Handler
 	// SessionKey signs the console's session cookies; it is the same on both

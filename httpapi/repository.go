@@ -31,8 +31,8 @@ const (
 
 // Imported is what an import did, or would do.
 type Imported struct {
-	DryRun      bool                    `json:"dry_run,omitempty" doc:"Nothing was changed."`
-	Differences []repository.Difference `json:"differences"`
+	DryRun      bool              `json:"dry_run,omitempty" doc:"Nothing was changed."`
+	Differences []node.Difference `json:"differences"`
 }
 
 // file is an answer that is no JSON of the framework's making.
@@ -68,7 +68,7 @@ func (a *API) repositoryOperations(api huma.API) {
 		if err != nil {
 			return nil, err
 		}
-		return a.edit(ctx, who, func(e *repository.Edit) error {
+		return a.edit(ctx, who, func(e *node.Edit) error {
 			if in.CreateScopes {
 				e.CreateScopes()
 			}
@@ -83,7 +83,7 @@ func (a *API) repositoryOperations(api huma.API) {
 		OperationID: "remove-facilities", Method: http.MethodPost, Path: repositoryPath + "/removals", Tags: tags, Summary: "Remove several nodes and scopes",
 		Description: "Removes all of them or none.",
 	}, rest.Writes("nodes"), func(ctx context.Context, who Actor, in *removals) (*body[Imported], error) {
-		return a.edit(ctx, who, func(e *repository.Edit) (err error) {
+		return a.edit(ctx, who, func(e *node.Edit) (err error) {
 			for i := 0; err == nil && i < len(in.Body); i++ {
 				err = e.Remove(in.Body[i])
 			}
@@ -104,36 +104,36 @@ func (a *API) export(ctx context.Context, in *struct {
 	out, b := &file{ContentType: formJSON}, &bytes.Buffer{}
 	switch in.Format {
 	case "yaml":
-		out.ContentType, err = formYAML, repository.WriteYAML(b, x.Based(x.Repository()))
+		out.ContentType, err = formYAML, node.WriteYAML(b, x.Based(x.Repository()))
 	case "csv":
 		out.ContentType, err = formCSV+"; charset=utf-8; header=present", x.WriteCSV(b)
 	default:
-		err = json.NewEncoder(b).Encode(repository.Masked(x.Based(x.Repository())))
+		err = json.NewEncoder(b).Encode(node.Masked(x.Based(x.Repository())))
 	}
 	out.Body = b.Bytes()
 	return out, err
 }
 
 // importer reads a document, and returns the change that it is.
-func importer(contentType string, doc []byte, prune bool) (func(*repository.Edit) error, error) {
+func importer(contentType string, doc []byte, prune bool) (func(*node.Edit) error, error) {
 	switch form, _, _ := mime.ParseMediaType(contentType); {
 	case form == formCSV && prune:
 		return nil, futago.Errorf(futago.CodeInvalid, "query.prune: a table has no scopes, and would remove all of them").WithAction("import YAML, or remove nodes one by one")
 	case form == formCSV:
-		return func(e *repository.Edit) error { return e.ImportCSV(bytes.NewReader(doc)) }, nil
+		return func(e *node.Edit) error { return e.ImportCSV(bytes.NewReader(doc)) }, nil
 	case form != formJSON && form != formYAML:
 		return nil, futago.Errorf(futago.CodeInvalid, "header.Content-Type: %q is not a supported repository format", contentType).
 			WithAction("send %s, %s or %s", formJSON, formYAML, formCSV)
 	}
-	r, err := repository.ReadYAML(bytes.NewReader(doc)) // JSON is YAML
+	r, err := node.ReadYAML(bytes.NewReader(doc)) // JSON is YAML
 	if err != nil {
 		return nil, err
 	}
-	return func(e *repository.Edit) error { return e.Import(r, prune) }, nil
+	return func(e *node.Edit) error { return e.Import(r, prune) }, nil
 }
 
 // foresee is the dry run for another program's Backend.
-func (a *API) foresee(ctx context.Context, _ Actor, edit func(*repository.Edit) error) ([]repository.Difference, error) {
+func (a *API) foresee(ctx context.Context, _ Actor, edit func(*node.Edit) error) ([]node.Difference, error) {
 	x, err := a.o.Backend.Repository(ctx)
 	if err != nil {
 		return nil, err

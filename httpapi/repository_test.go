@@ -15,20 +15,20 @@ import (
 	"github.com/futago/futago/internal/node"
 )
 
-func (f *fake) Repository(context.Context) (*repository.Index, error) {
+func (f *fake) Repository(context.Context) (*node.Index, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.index(), nil
 }
 
 // index makes one of copies, for it sorts what it gets. The caller holds mu.
-func (f *fake) index() *repository.Index {
+func (f *fake) index() *node.Index {
 	r := f.nodes
 	r.Nodes, r.Scopes = slices.Clone(r.Nodes), slices.Clone(r.Scopes)
-	return repository.Of(r)
+	return node.Of(r)
 }
 
-func (f *fake) ChangeRepository(ctx context.Context, a httpapi.Actor, edit func(*repository.Edit) error) (d []repository.Difference, err error) {
+func (f *fake) ChangeRepository(ctx context.Context, a httpapi.Actor, edit func(*node.Edit) error) (d []node.Difference, err error) {
 	return d, f.propose(ctx, a, func() error {
 		x := f.index()
 		e := x.Edit()
@@ -98,7 +98,7 @@ func TestNodes(t *testing.T) {
 	wantStatus(t, s.operator(t, http.MethodPut, scopes+"/WEB", `{"id":"WEB","name":"Web servers"}`), http.StatusOK)
 	a := s.operator(t, http.MethodPut, nodes+"/web1", web)
 	wantStatus(t, a, http.StatusOK)
-	if d := decode[httpapi.Imported](t, a).Differences; len(d) != 2 || d[1].Effect != repository.Added || strings.Contains(string(a.body), "hunter2") {
+	if d := decode[httpapi.Imported](t, a).Differences; len(d) != 2 || d[1].Effect != node.Added || strings.Contains(string(a.body), "hunter2") {
 		t.Errorf("got %s", a.body)
 	}
 	// What is shown can be sent back.

@@ -20,9 +20,9 @@ import (
 type roleView struct {
 	Backend
 	rest.Limits
-	services subject.Services
+	services service.Services
 	// allJobs finds the units that the limits are checked against.
-	allJobs subject.Jobs
+	allJobs service.Jobs
 	// union returns the view of an account's several roles for one permission. It is nil for one role.
 	union func(rest.Permission) *roleView
 	// each has a view for each of several roles.
@@ -31,7 +31,7 @@ type roleView struct {
 	console func() http.Handler
 
 	mu             sync.Mutex
-	whole, visible *repository.Index
+	whole, visible *node.Index
 }
 
 // EachRole returns a view for each of the account's roles.
@@ -92,10 +92,10 @@ func (v *roleView) Switches(ctx context.Context, before uint64, limit int) ([]fu
 	return v.Backend.Switches(ctx, before, limit)
 }
 
-func (v *roleView) Repository(ctx context.Context) (*repository.Index, error) {
+func (v *roleView) Repository(ctx context.Context) (*node.Index, error) {
 	r, err := v.Reach(ctx)
 	if err != nil || !v.Reads("nodes") {
-		return repository.New(nil, nil), err
+		return node.New(nil, nil), err
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()

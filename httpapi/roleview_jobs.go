@@ -39,7 +39,7 @@ func (v *roleView) PlanJobs(ctx context.Context, s futago.JobStart, at time.Time
 }
 
 func (v *roleView) PutJobUnit(ctx context.Context, a Actor, u futago.JobUnit) ([]string, error) {
-	return v.services.Objects.SetJobUnits(ctx, subject.Actor(a), []futago.JobUnit{u})
+	return v.services.Objects.SetJobUnits(ctx, service.Actor(a), []futago.JobUnit{u})
 }
 
 func (v *roleView) DeleteJobUnit(ctx context.Context, a Actor, id futago.JobID) error {
@@ -136,7 +136,7 @@ func (v *roleView) PlanTriggers(ctx context.Context, from, until time.Time) (fut
 }
 
 func (v *roleView) PutTrigger(ctx context.Context, a Actor, t futago.Trigger) error {
-	_, err := v.services.Objects.SetTriggers(ctx, subject.Actor(a), []futago.Trigger{t})
+	_, err := v.services.Objects.SetTriggers(ctx, service.Actor(a), []futago.Trigger{t})
 	return err
 }
 

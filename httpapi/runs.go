@@ -152,7 +152,7 @@ func (a *API) runOperations(api huma.API) {
 		}
 		p, err := a.backend(ctx).Runs(ctx, futago.RunQuery{Batch: in.Batch, Facility: in.Node, State: in.State, Before: in.Before, Limit: in.Limit})
 		empty := err == nil && len(p.Runs) == 0 && p.Next == 0 && in.State == "" && in.Batch == ""
-		rest.WarnOfGap(ctx, server{a}, retention.Runs, subject.Search{Empty: empty})
+		rest.WarnOfGap(ctx, server{a}, retention.Runs, service.Search{Empty: empty})
 		p.Runs = orEmpty(p.Runs)
 		return &body[futago.RunPage]{p}, err
 	})

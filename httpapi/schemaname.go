@@ -13,9 +13,9 @@ const modulePath = "github.com/futago/futago"
 // schemaPrefixes pins the names of schemas, which generated clients use, so that a package can move.
 // It has the packages whose prefix is not their own name.
 var schemaPrefixes = map[string]string{
-	modulePath:                 "",
-	modulePath + "/diary":      "",
-	modulePath + "/repository": "",
+	modulePath + "/internal/futago":          "",
+	modulePath + "/internal/host/processlog": "",
+	modulePath + "/internal/node":            "",
 }
 
 // schemaName prefixes a type's name with that of its package, because all schemas share one name space.

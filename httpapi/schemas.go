@@ -45,7 +45,7 @@ var aliases = map[reflect.Type]reflect.Type{
 
 	reflect.TypeFor[futago.FacilityID](): reflect.TypeFor[facilitySchema](),
 	reflect.TypeFor[futago.Platform]():   reflect.TypeFor[platformSchema](),
-	reflect.TypeFor[repository.Effect](): reflect.TypeFor[effectSchema](),
+	reflect.TypeFor[node.Effect]():       reflect.TypeFor[effectSchema](),
 
 	reflect.TypeFor[futago.TemplateValue](): reflect.TypeFor[templateValueSchema](),
 
@@ -202,7 +202,7 @@ func (platformSchema) Schema(huma.Registry) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (effectSchema) Schema(huma.Registry) *huma.Schema {
-	return text("Effect of the change on it.", string(repository.Added), string(repository.Changed), string(repository.Removed))
+	return text("Effect of the change on it.", string(node.Added), string(node.Changed), string(node.Removed))
 }
 
 // Schema implements [huma.SchemaProvider].

@@ -57,7 +57,7 @@ func (s server) Caller(ctx context.Context) rest.Caller {
 	return rest.Caller{
 		Services: v.services, Site: v.Backend, Name: c.name, Role: c.role, MayWrite: c.mayWrite,
 		Needs: func(role futago.Role) error { return allows(c, role) },
-		ChangeRepository: func(ctx context.Context, a subject.Actor, edit func(*repository.Edit) error) ([]repository.Difference, error) {
+		ChangeRepository: func(ctx context.Context, a service.Actor, edit func(*node.Edit) error) ([]node.Difference, error) {
 			if err := c.mayWrite(kinds.Nodes.Info); err != nil {
 				return nil, err
 			}
@@ -66,7 +66,7 @@ func (s server) Caller(ctx context.Context) rest.Caller {
 	}
 }
 
-func (s server) Actor(ctx context.Context) subject.Actor { return subject.Actor(s.a.actor(ctx)) }
+func (s server) Actor(ctx context.Context) service.Actor { return service.Actor(s.a.actor(ctx)) }
 
 func (server) Audit(ctx context.Context) *access.Entry { return &draftOf(ctx).Entry }
 

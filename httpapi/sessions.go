@@ -80,7 +80,7 @@ func (a *API) sessionOperations(api huma.API) {
 			Unit: in.Unit, Open: in.Open, Result: in.Result, From: in.From, To: in.To, Day: in.Day, Before: in.Before, Limit: in.Limit,
 		})
 		empty := err == nil && len(p.Sessions) == 0 && p.Next == 0 && !in.Open
-		rest.WarnOfGap(ctx, server{a}, retention.Sessions, subject.Search{From: in.From, To: in.To, Empty: empty})
+		rest.WarnOfGap(ctx, server{a}, retention.Sessions, service.Search{From: in.From, To: in.To, Empty: empty})
 		p.Sessions = orEmpty(p.Sessions)
 		return &body[futago.SessionPage]{p}, err
 	})

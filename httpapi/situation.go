@@ -28,7 +28,7 @@ import (
 func (a *API) situationSource(ctx context.Context, c caller) situation.Source {
 	site := a.viewFor(nil)
 	s := situation.Source{Now: a.o.Now, Whole: c.custom == nil, Nodes: site.Repository, Calendars: site.Calendars, Hosts: site.GroupHosts}
-	s.OwnNodes = func(context.Context) (*repository.Index, error) { return repository.New(nil, nil), nil }
+	s.OwnNodes = func(context.Context) (*node.Index, error) { return node.New(nil, nil), nil }
 	if b := a.readerOf(c, "nodes").Backend; b != nil {
 		s.OwnNodes = b.Repository
 	}
@@ -67,11 +67,11 @@ func (a *API) situationSource(ctx context.Context, c caller) situation.Source {
 }
 
 // allOf returns what reads the objects of a kind, or nil without a service.
-func allOf[T any](from subject.Objects, k *resource.Declaration[T]) func(context.Context) ([]T, error) {
+func allOf[T any](from service.Objects, k *resource.Declaration[T]) func(context.Context) ([]T, error) {
 	if from == nil {
 		return nil
 	}
-	return func(ctx context.Context) ([]T, error) { return subject.All(ctx, from, k) }
+	return func(ctx context.Context) ([]T, error) { return service.All(ctx, from, k) }
 }
 
 // displayViewKey has the [roleView] through which a display reads.

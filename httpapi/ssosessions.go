@@ -13,14 +13,14 @@ import (
 )
 
 func ssoSessionRoutes(router rest.Router) {
-	r := rest.For(router, func(c rest.Caller) subject.Accounts { return c.Accounts })
+	r := rest.For(router, func(c rest.Caller) service.Accounts { return c.Accounts })
 	admins := rest.Only(futago.RoleAdmin)
 	list := huma.Operation{
 		OperationID: "list-oidc-sessions", Path: sso.SessionsPath, Tags: []string{"accounts"},
 		Summary: "List the sessions of single sign-on", Description: "The oldest first.",
 	}
 	rest.Errors(&list, http.StatusNotFound)
-	rest.Handle(r, list, admins, func(ctx context.Context, accounts subject.Accounts, _ *rest.Consistent) ([]sso.Listed, error) {
+	rest.Handle(r, list, admins, func(ctx context.Context, accounts service.Accounts, _ *rest.Consistent) ([]sso.Listed, error) {
 		service, err := accounts.SingleSignOn()
 		if err != nil {
 			return nil, err
@@ -34,7 +34,7 @@ func ssoSessionRoutes(router rest.Router) {
 	rest.Do(r, huma.Operation{
 		OperationID: "end-oidc-session", Method: http.MethodDelete, Path: sso.SessionsPath + "/{id}", Tags: list.Tags,
 		Summary: "End sessions of single sign-on", Description: "The user can sign in again while the provider allows it.",
-	}, admins, func(ctx context.Context, accounts subject.Accounts, in *input) error {
+	}, admins, func(ctx context.Context, accounts service.Accounts, in *input) error {
 		service, err := accounts.SingleSignOn()
 		if err != nil {
 			return err

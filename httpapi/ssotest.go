@@ -46,12 +46,12 @@ func (a *API) testProvider(ctx context.Context, c resource.Change) error {
 // openDraftProvider validates a change without making it. It returns the provider that it sets, with
 // a masked secret filled in, and the stored one, which may be nil. A cluster has at most one.
 func (a *API) openDraftProvider(ctx context.Context, c resource.Change) (draft sso.Provider, stored *sso.Provider, _ error) {
-	service, err := a.auth.sso.service()
+	signIns, err := a.auth.sso.service()
 	if err != nil {
 		return draft, nil, err
 	}
 	dry := resource.WithRequest(effect.WithRecorder(ctx, nil), &resource.Request{DryRun: true, Assumed: resource.RequestOf(ctx).Assumed})
-	_, err = a.view(ctx).objects().ChangeObjects(dry, subject.Actor(a.actor(ctx)), sso.Providers, c)
+	_, err = a.view(ctx).objects().ChangeObjects(dry, service.Actor(a.actor(ctx)), sso.Providers, c)
 	if err != nil {
 		return draft, nil, err
 	}
@@ -59,7 +59,7 @@ func (a *API) openDraftProvider(ctx context.Context, c resource.Change) (draft s
 	if err != nil {
 		return draft, nil, err
 	}
-	stored, err = service.OpenProvider(ctx)
+	stored, err = signIns.OpenProvider(ctx)
 	if err != nil && draft.ClientSecret == futago.Masked {
 		return draft, nil, err
 	}

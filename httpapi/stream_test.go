@@ -295,7 +295,7 @@ func (m *memory) set(slow time.Duration, fail bool) {
 func bubble(t *testing.T, f *fake, query string) (m *memory, done chan struct{}, revoke func()) {
 	t.Helper()
 	api := newAPI(t, f, time.Now)
-	id, text, hash := account.NewToken()
+	id, text, hash := password.NewToken()
 	f.tokens[id] = futago.Token{ID: id, Name: "x", Role: futago.RoleViewer, SecretHash: hash}
 	ctx, cancel := context.WithCancel(t.Context())
 	r := httptest.NewRequestWithContext(ctx, http.MethodGet, streamURL+query, http.NoBody)

@@ -27,8 +27,8 @@ func registerSubjects(r rest.Router) {
 }
 
 // limitServices returns the services of a custom role. A subject without limits of its own is nil.
-func limitServices(all subject.Services, limits rest.Limits, jobs jobapi.Rights) subject.Services {
-	return subject.Services{
+func limitServices(all service.Services, limits rest.Limits, jobs jobapi.Rights) service.Services {
+	return service.Services{
 		Objects:  objectapi.Limited(all.Objects, limits, jobs),
 		Alerts:   alertapi.Limited(all.Alerts, limits, jobs),
 		Monitors: monitorapi.Limited(all.Monitors, limits),
@@ -41,7 +41,7 @@ func limitServices(all subject.Services, limits rest.Limits, jobs jobapi.Rights)
 // view is the Backend and the services within the limits of one caller.
 type view struct {
 	Backend
-	services subject.Services
+	services service.Services
 }
 
 func (a *API) viewFor(role *roleView) view {
@@ -57,7 +57,7 @@ func (a *API) view(ctx context.Context) view { return a.viewFor(callerOf(ctx).cu
 func (a *API) backend(ctx context.Context) Backend { return a.view(ctx).Backend }
 
 // objects returns the declared kinds. Another program's Backend has only calendars.
-func (v view) objects() subject.Objects {
+func (v view) objects() service.Objects {
 	if v.services.Objects == nil {
 		return calendarBackend{v.Backend}
 	}

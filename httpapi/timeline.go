@@ -66,7 +66,7 @@ func (a *API) timeline(ctx context.Context, c caller, q timeline.Query, zone *ti
 		s.Alerts, s.Alert = b.Alerts, b.Alert
 	}
 	if b := a.readerOf(c, "silences").services.Objects; b != nil {
-		s.Silences = func(ctx context.Context) ([]alert.Silence, error) { return subject.All(ctx, b, alert.Silences) }
+		s.Silences = func(ctx context.Context) ([]alert.Silence, error) { return service.All(ctx, b, alert.Silences) }
 	}
 	if b := a.o.Services.Accounts; b != nil {
 		s.Audit = b.AuditTrail

@@ -116,7 +116,7 @@ func createToken(ctx context.Context, w write, n NewToken) (id string, _ Created
 	if err != nil {
 		return "", CreatedToken{}, err
 	}
-	id, secret, hash := account.NewToken()
+	id, secret, hash := password.NewToken()
 	if keyed(ctx) {
 		// The repetition of a request must hand out the token that the first one
 		// recorded, which it may have lost with its answer.
@@ -193,7 +193,7 @@ func (a *API) deriveToken(who Actor) (id, token, hash string) {
 		return mac.Sum(nil)
 	}
 	token = "fgt_" + hex.EncodeToString(part("token id")[:8]) + "." + base64.RawURLEncoding.EncodeToString(part("token secret"))
-	id, hash, _ = account.SplitToken(token) // it has the form of one
+	id, hash, _ = password.SplitToken(token) // it has the form of one
 	return id, token, hash
 }
 

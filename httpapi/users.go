@@ -97,10 +97,10 @@ func userSnapshot(ctx context.Context, b view, name string) (resource.Object, er
 }
 
 // hasPassword keeps a repeated change from ending the user's sessions.
-func hasPassword(ctx context.Context, u futago.User, password string) bool {
+func hasPassword(ctx context.Context, u futago.User, plain string) bool {
 	ctx, cancel := context.WithTimeout(ctx, hashTimeout)
 	defer cancel()
-	return account.CheckPassword(ctx, u.PasswordHash, password) == nil
+	return password.CheckPassword(ctx, u.PasswordHash, plain) == nil
 }
 
 func viewOf(u futago.User) UserView {
@@ -108,10 +108,10 @@ func viewOf(u futago.User) UserView {
 }
 
 // hashPassword waits for its turn no longer than a client would.
-func hashPassword(ctx context.Context, password string) (string, error) {
+func hashPassword(ctx context.Context, plain string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, hashTimeout)
 	defer cancel()
-	h, err := account.HashPassword(ctx, password)
+	h, err := password.HashPassword(ctx, plain)
 	if futago.CodeOf(err) == futago.CodeInvalid {
 		err = invalid("body.password", err)
 	}

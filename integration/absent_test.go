@@ -224,7 +224,7 @@ func TestAbsent_EmptiedDirectory(t *testing.T) {
 // identity is the name of a stopped manager's data directory.
 func identity(t *testing.T, dir string) string {
 	t.Helper()
-	d, err := cluster.Open(dir)
+	d, err := member.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -178,7 +178,7 @@ func (n *nemesis) down(hosts ...string) {
 	defer n.mu.Unlock()
 	for _, h := range hosts {
 		n.downs[h]++
-		n.up.Down(member(h), time.Now())
+		n.up.Down(memberOn(h), time.Now())
 	}
 }
 
@@ -199,7 +199,7 @@ func (n *nemesis) reachable(host string) {
 	defer n.mu.Unlock()
 	off, dead := n.dead[host]
 	if !dead {
-		n.up.Up(member(host), time.Now())
+		n.up.Up(memberOn(host), time.Now())
 		return
 	}
 	at := n.downs[host]
@@ -208,7 +208,7 @@ func (n *nemesis) reachable(host string) {
 		defer n.mu.Unlock()
 		if n.downs[host] == at {
 			delete(n.dead, host)
-			n.up.Up(member(host), time.Now())
+			n.up.Up(memberOn(host), time.Now())
 		}
 	})
 }

@@ -145,7 +145,7 @@ func (r *reverter) leadsAlone(host string) (leads bool) {
 		st, err := r.Status(host)
 		all := strings.Join(st.Findings, "; ")
 		leads = st.Leader != ""
-		if leads || finding.First(&st, finding.OldCopy) != nil || st.ThirdVote.Holders == peer(host) {
+		if leads || clusterfact.First(&st, clusterfact.OldCopy) != nil || st.ThirdVote.Holders == peer(host) {
 			return nil
 		}
 		return errors.Join(err, errors.New(all))

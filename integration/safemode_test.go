@@ -28,7 +28,7 @@ func TestSafeMode_SlowCrash(t *testing.T) {
 	t.Parallel()
 	testSafeMode(t, func(dir string, pid int) {
 		for syscall.Kill(pid, 0) == nil {
-			if !diary.CrashedAt(dir, "manager").IsZero() {
+			if !processlog.CrashedAt(dir, "manager").IsZero() {
 				_ = syscall.Kill(pid, syscall.SIGSTOP) // it may have exited
 				return
 			}

@@ -86,9 +86,9 @@ func (s *halfDeadSite) findsOnly(host, want string) error {
 		return err
 	}
 	var found []string
-	for _, f := range finding.Of(&st) {
-		checkFails := fact.Is(f, finding.CheckFails) && fact.Arg(f, "check") != "clock"
-		if checkFails || fact.Is(f, finding.SharedFault, finding.NetworkFaulty, finding.NamesFaulty) {
+	for _, f := range clusterfact.Of(&st) {
+		checkFails := fact.Is(f, clusterfact.CheckFails) && fact.Arg(f, "check") != "clock"
+		if checkFails || fact.Is(f, clusterfact.SharedFault, clusterfact.NetworkFaulty, clusterfact.NamesFaulty) {
 			found = append(found, fact.Text(f))
 		}
 	}

@@ -52,9 +52,9 @@ func rules(pair time.Duration) map[futago.Kind]futago.DedupRule {
 	}
 }
 
-func member(host string) futago.MemberID { return futago.MemberID(host) }
+func memberOn(host string) futago.MemberID { return futago.MemberID(host) }
 
-func peer(host string) string { return string(member(host).Peer()) }
+func peer(host string) string { return string(memberOn(host).Peer()) }
 
 // The main test: numbered traps of all kinds to both managers, with true
 // repeats in them, and clients at the managers' own addresses and at the floating ones,

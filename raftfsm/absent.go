@@ -12,7 +12,7 @@ import (
 )
 
 // Listen opens the member link of a manager.
-func Listen(ctx context.Context, address string, node cluster.Node, keys *cluster.Keys, log *slog.Logger) (*link.Link, error) {
+func Listen(ctx context.Context, address string, node member.Node, keys *member.Keys, log *slog.Logger) (*link.Link, error) {
 	members := map[futago.MemberID]string{}
 	for m, a := range node.Members {
 		members[m] = a.Cluster

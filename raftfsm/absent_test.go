@@ -16,7 +16,7 @@ import (
 // on the connections that the earlier one left behind.
 func TestLink_NobodyAnswersAfterItsEnd(t *testing.T) {
 	r := newRig(t, registertest.New())
-	dir, err := cluster.Open(r.dirs[futago.MemberA])
+	dir, err := member.Open(r.dirs[futago.MemberA])
 	if err != nil {
 		t.Fatal(err)
 	}

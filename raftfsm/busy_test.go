@@ -45,7 +45,7 @@ func (d *disk) SetUint64(k []byte, v uint64) error {
 
 // idleLeader starts a cluster whose leader writes nothing by itself. A new leader
 // raises the cluster version, and one without its peer writes every second.
-func (r *rig) idleLeader() *member {
+func (r *rig) idleLeader() *testMember {
 	r.t.Helper()
 	r.steady()
 	a := r.members["a"]

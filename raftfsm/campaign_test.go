@@ -14,7 +14,7 @@ import (
 )
 
 // other is the manager that does not lead.
-func (r *rig) other(l *member) *member { return r.members[l.id.Peer()] }
+func (r *rig) other(l *testMember) *testMember { return r.members[l.id.Peer()] }
 
 // The leader's process is gone, and the standby leads before anybody's timer ends.
 func TestCampaign_LeaderGone(t *testing.T) {
@@ -50,7 +50,7 @@ func TestCampaign_Refused(t *testing.T) {
 		r.steady()
 		l := r.leader()
 		b, term := r.other(l), l.node.Proof().Term
-		refused := func(m *member, term uint64, leader futago.MemberID, why string) {
+		refused := func(m *testMember, term uint64, leader futago.MemberID, why string) {
 			t.Helper()
 			if err := m.node.Campaign(term, leader); futago.CodeOf(err) != futago.CodeConflict || !strings.Contains(err.Error(), why) {
 				t.Errorf("member %s, leader %s of term %d: %v", m.id, leader, term, err)

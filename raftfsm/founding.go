@@ -33,7 +33,7 @@ func (c *Config) FoundWith(documents func() (record.Batch, error)) {
 
 // bootstrap writes the founding entries into an empty log. Only the founder's first
 // directory does, and the other members receive them from the leader.
-func (n *Node) bootstrap(node cluster.Node, conf *raft.Config, trans raft.Transport) error {
+func (n *Node) bootstrap(node member.Node, conf *raft.Config, trans raft.Transport) error {
 	if !node.Founder {
 		return nil
 	}

@@ -25,13 +25,13 @@ type raftLogger struct {
 	l       *slog.Logger
 	name    string
 	args    []any
-	repeats *quiet.Log
+	repeats *loglimit.Log
 	// absent, if set, reports whether a member has yet to join. Failures to reach it are debug lines.
 	absent func(futago.MemberID) bool
 }
 
 func newRaftLogger(l *slog.Logger) *raftLogger {
-	return &raftLogger{l: l, repeats: quiet.New(time.Now)}
+	return &raftLogger{l: l, repeats: loglimit.New(time.Now)}
 }
 
 var _ hclog.Logger = (*raftLogger)(nil)

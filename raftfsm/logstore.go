@@ -155,7 +155,7 @@ func (g *guardedLog) DeleteRange(lo, hi uint64) error {
 		return err
 	}
 	if g.applied != nil && lo > first && lo <= g.applied() {
-		err := finding.TwoHistories.Error(futago.CodeCorrupt, lo, g.applied())
+		err := clusterfact.TwoHistories.Error(futago.CodeCorrupt, lo, g.applied())
 		g.report(err)
 		return err
 	}

@@ -29,7 +29,7 @@ import (
 
 // Config is what a Node is made of. All fields are needed, but for Vote, KeepLog and OpenLog.
 type Config struct {
-	Dir     *cluster.Dir
+	Dir     *member.Dir
 	Link    *link.Link
 	Timing  Timing
 	Store   *store.Store
@@ -122,7 +122,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		contacts: newContacts(node.Member), touching: make(chan struct{}, 1),
 		closed: make(chan struct{}), failure: make(chan error, 1),
 	}
-	if err := errors.Join(rulesoff.Apply(&n.contacts.off, "Proof", n.log), rulesoff.Apply(&n.off, "Version", n.log)); err != nil {
+	if err := errors.Join(unsaferules.Apply(&n.contacts.off, "Proof", n.log), unsaferules.Apply(&n.off, "Version", n.log)); err != nil {
 		return nil, err
 	}
 	n.packer.submit = n.submitLocal
@@ -168,7 +168,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 }
 
 // start makes the Raft instance and this member's background tasks.
-func (n *Node) start(ctx context.Context, node cluster.Node) (err error) {
+func (n *Node) start(ctx context.Context, node member.Node) (err error) {
 	rl := newRaftLogger(n.log)
 	rl.absent = n.yetToJoin
 	n.transport = newPaths(newWire(newRaftLayer(n.link, n.member), n.timing, rl), n.link.Paths, n.timing)

@@ -26,9 +26,9 @@ import (
 const heartbeat = 200 * time.Millisecond
 
 // member is one running member with everything real but the register.
-type member struct {
+type testMember struct {
 	id    futago.MemberID
-	dir   *cluster.Dir
+	dir   *member.Dir
 	link  *link.Link
 	store *store.Store
 	mach  *machine.Machine
@@ -39,7 +39,7 @@ type member struct {
 type rig struct {
 	t       testing.TB
 	reg     *registertest.Register // nil for the manager kind
-	members map[futago.MemberID]*member
+	members map[futago.MemberID]*testMember
 	dirs    map[futago.MemberID]string
 	// configure, if set, changes the configuration of each member that starts.
 	configure func(*raftfsm.Config)
@@ -47,10 +47,10 @@ type rig struct {
 
 func newRig(t testing.TB, reg *registertest.Register) *rig {
 	t.Helper()
-	r := &rig{t: t, reg: reg, members: map[futago.MemberID]*member{}, dirs: map[futago.MemberID]string{}}
-	kind, inv := cluster.ThirdVoteManager, ""
+	r := &rig{t: t, reg: reg, members: map[futago.MemberID]*testMember{}, dirs: map[futago.MemberID]string{}}
+	kind, inv := member.ThirdVoteManager, ""
 	if reg != nil {
-		kind, inv = cluster.ThirdVoteRegister, "unused"
+		kind, inv = member.ThirdVoteRegister, "unused"
 	}
 	root := t.TempDir()
 	ids := []futago.MemberID{futago.MemberA, futago.MemberB}
@@ -61,9 +61,9 @@ func newRig(t testing.TB, reg *registertest.Register) *rig {
 		r.dirs[id] = filepath.Join(root, string(id))
 	}
 	srv := httptest.NewUnstartedServer(nil)
-	a, err := cluster.Init(cluster.InitOptions{
+	a, err := member.Init(member.InitOptions{
 		Dir: r.dirs[futago.MemberA], ClusterName: "test", ThirdVote: kind, Invitation: inv, Now: time.Now(),
-		Addresses: cluster.Addresses{Cluster: "localhost:1", API: srv.Listener.Addr().String()},
+		Addresses: member.Addresses{Cluster: "localhost:1", API: srv.Listener.Addr().String()},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -73,7 +73,7 @@ func newRig(t testing.TB, reg *registertest.Register) *rig {
 			t.Fatal(err)
 		}
 	}
-	adm := cluster.NewAdmission(a, time.Now, nil)
+	adm := member.NewAdmission(a, time.Now, nil)
 	srv.Config.Handler, srv.TLS = adm, a.Keys().ServerTLS()
 	srv.StartTLS()
 	defer srv.Close()
@@ -82,8 +82,8 @@ func newRig(t testing.TB, reg *registertest.Register) *rig {
 		if err != nil {
 			t.Fatal(err)
 		}
-		d, err := cluster.Join(t.Context(), cluster.JoinOptions{
-			Dir: r.dirs[id], Token: token, Addresses: cluster.Addresses{Cluster: map[futago.MemberID]string{"a": "localhost:4", "b": "localhost:2", "w": "localhost:3"}[id], API: "localhost:1"}, Now: time.Now(),
+		d, err := member.Join(t.Context(), member.JoinOptions{
+			Dir: r.dirs[id], Token: token, Addresses: member.Addresses{Cluster: map[futago.MemberID]string{"a": "localhost:4", "b": "localhost:2", "w": "localhost:3"}[id], API: "localhost:1"}, Now: time.Now(),
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -104,7 +104,7 @@ func newRig(t testing.TB, reg *registertest.Register) *rig {
 }
 
 // start runs a member; the others learn its port.
-func (r *rig) start(id futago.MemberID) *member {
+func (r *rig) start(id futago.MemberID) *testMember {
 	r.t.Helper()
 	m, err := r.open(id)
 	if err != nil {
@@ -115,11 +115,11 @@ func (r *rig) start(id futago.MemberID) *member {
 }
 
 // open makes a member, or returns why it cannot be.
-func (r *rig) open(id futago.MemberID) (_ *member, err error) {
+func (r *rig) open(id futago.MemberID) (_ *testMember, err error) {
 	log := slog.New(slog.NewTextHandler(testWriter{r.t, string(id)}, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	ctx := context.Background()
-	m := &member{id: id}
-	if m.dir, err = cluster.Open(r.dirs[id]); err != nil {
+	m := &testMember{id: id}
+	if m.dir, err = member.Open(r.dirs[id]); err != nil {
 		return nil, err
 	}
 	undo := []func() error{m.dir.Close}
@@ -184,9 +184,9 @@ func (r *rig) end(id futago.MemberID, steps ...func() error) {
 }
 
 // leader waits for a member that acts.
-func (r *rig) leader() *member {
+func (r *rig) leader() *testMember {
 	r.t.Helper()
-	var found *member
+	var found *testMember
 	wait(r.t, "a leader", func() bool {
 		for _, m := range r.members {
 			if m.node.Acting() {
@@ -232,7 +232,7 @@ func user(n byte, name string) *command.PutUser {
 	}
 }
 
-func (r *rig) propose(m *member, p command.Proposal) {
+func (r *rig) propose(m *testMember, p command.Proposal) {
 	r.t.Helper()
 	ctx, cancel := context.WithTimeout(r.t.Context(), 20*time.Second)
 	defer cancel()
@@ -241,7 +241,7 @@ func (r *rig) propose(m *member, p command.Proposal) {
 	}
 }
 
-func (m *member) has(name string) bool {
+func (m *testMember) has(name string) bool {
 	_, err := m.store.User(context.Background(), name)
 	return err == nil
 }

@@ -29,7 +29,7 @@ func TestPack_ConcurrentProposals(t *testing.T) {
 			if i%3 > 0 {
 				p.Token, want = futago.Token{ID: fmt.Sprint("t", i), Role: futago.RoleViewer}, ""
 			}
-			res, err := []*member{leader, r.other(leader)}[i%2].node.Propose(t.Context(), p)
+			res, err := []*testMember{leader, r.other(leader)}[i%2].node.Propose(t.Context(), p)
 			if _, stored := leader.mach.Token(fmt.Sprint("t", i)); futago.CodeOf(err) != want || stored != (want == "") {
 				t.Errorf("proposal %d: stored %t, %v", i, stored, err)
 			}

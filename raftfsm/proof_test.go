@@ -22,7 +22,7 @@ func TestProof(t *testing.T) {
 		if q.Acting || !q.Fit || q.Leader != l.id || q.Term != p.Term || !q.Elected.IsZero() || !q.ByPeer.IsZero() || !q.ByThird.IsZero() {
 			t.Errorf("the standby: %+v", q)
 		}
-		later := func(what string, m *member, moment func(raftfsm.Proof) time.Time) {
+		later := func(what string, m *testMember, moment func(raftfsm.Proof) time.Time) {
 			t.Helper()
 			now := time.Now()
 			wait(t, what, func() bool { return moment(m.node.Proof()).After(now) })

@@ -41,7 +41,7 @@ type Predecessor struct {
 // Where w is a register, this directory becomes the only holder of its record, in
 // the generation of d's node; the predecessor's managers are out for good with
 // that. reg is nil where w is a manager.
-func Refound(ctx context.Context, d *cluster.Dir, a store.Applied, reg register.Register, old Predecessor) (err error) {
+func Refound(ctx context.Context, d *member.Dir, a store.Applied, reg register.Register, old Predecessor) (err error) {
 	if reg != nil {
 		if _, err := Replaceable(ctx, reg, old); err != nil {
 			return err

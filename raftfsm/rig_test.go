@@ -113,7 +113,7 @@ func (s *reigns) of(term uint64) (g raftfsm.Reign, l raftfsm.Loss) {
 }
 
 // next waits until one of some members acts after a term, and has reported that. It acts a moment before it reports.
-func (s *reigns) next(t testing.TB, after uint64, among ...*member) (leader *member, g raftfsm.Reign) {
+func (s *reigns) next(t testing.TB, after uint64, among ...*testMember) (leader *testMember, g raftfsm.Reign) {
 	t.Helper()
 	wait(t, "report of the next leader", func() bool {
 		for _, leader = range among {
@@ -130,7 +130,7 @@ func (s *reigns) next(t testing.TB, after uint64, among ...*member) (leader *mem
 // writers make one change after another, each through one of the members, over whatever
 // happens to the leader. begun returns how many there were so far, and stop in the end. Each
 // one must have been acknowledged.
-func (r *rig) writers(ms ...*member) (begun func() uint32, stop func() uint32) {
+func (r *rig) writers(ms ...*testMember) (begun func() uint32, stop func() uint32) {
 	var wg sync.WaitGroup
 	var over atomic.Bool
 	var n atomic.Uint32
@@ -154,7 +154,7 @@ func (r *rig) writers(ms ...*member) (begun func() uint32, stop func() uint32) {
 func writtenName(i uint32) string { return fmt.Sprintf("u%d", i) }
 
 // hasWritten checks that m has the first n changes of writers.
-func (r *rig) hasWritten(m *member, n uint32) {
+func (r *rig) hasWritten(m *testMember, n uint32) {
 	r.t.Helper()
 	for i := range n {
 		if !m.has(writtenName(i + 1)) {

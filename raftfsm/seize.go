@@ -19,7 +19,7 @@ const voteFile = "thirdvote.json"
 // see [thirdvote.Seize] for what the operator vouches for. It refuses while
 // something listens at the other manager's address; that nothing answers there
 // is no proof that the other manager does not run.
-func Seize(ctx context.Context, d *cluster.Dir, reg register.Register) (rec register.Record, err error) {
+func Seize(ctx context.Context, d *member.Dir, reg register.Register) (rec register.Record, err error) {
 	node := d.Node()
 	if err := seizable(node); err != nil {
 		return rec, err
@@ -43,7 +43,7 @@ func Seize(ctx context.Context, d *cluster.Dir, reg register.Register) (rec regi
 
 // Follow makes the stopped manager of d take the record as it is, after the other
 // manager has seized it; see [thirdvote.Forget].
-func Follow(d *cluster.Dir) error {
+func Follow(d *member.Dir) error {
 	node := d.Node()
 	if err := seizable(node); err != nil {
 		return err
@@ -53,13 +53,13 @@ func Follow(d *cluster.Dir) error {
 
 // Look reads a register as the manager of d does, and tells what that manager thinks of
 // the record; see [thirdvote.Look]. It may be running.
-func Look(ctx context.Context, d *cluster.Dir, reg register.Register) (register.Record, rules.Reason, error) {
+func Look(ctx context.Context, d *member.Dir, reg register.Register) (register.Record, rules.Reason, error) {
 	node := d.Node()
 	return thirdvote.Look(ctx, reg, node.Generation, d.Path(voteFile), register.Identity(node.Identity()))
 }
 
-func seizable(n cluster.Node) error {
-	if n.ThirdVote != cluster.ThirdVoteRegister || n.Member.Peer() == "" {
+func seizable(n member.Node) error {
+	if n.ThirdVote != member.ThirdVoteRegister || n.Member.Peer() == "" {
 		return futago.Errorf(futago.CodeInvalid, "the third vote of this cluster is not a register").
 			WithAction("bring back any two of its three members")
 	}

@@ -13,9 +13,9 @@ import (
 )
 
 // stopped opens the directory of a member that does not run.
-func (r *rig) stopped(id futago.MemberID, f func(d *cluster.Dir)) {
+func (r *rig) stopped(id futago.MemberID, f func(d *member.Dir)) {
 	r.t.Helper()
-	d, err := cluster.Open(r.dirs[id])
+	d, err := member.Open(r.dirs[id])
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -43,20 +43,20 @@ func TestSeize_RecordLost(t *testing.T) {
 	r := pair(t)
 	require(t, "the entry on both", func() bool { return r.members["a"].has("before") && r.members["b"].has("before") })
 	r.stopBoth()
-	r.stopped(futago.MemberB, func(d *cluster.Dir) {
+	r.stopped(futago.MemberB, func(d *member.Dir) {
 		_, err := raftfsm.Seize(t.Context(), d, r.reg.Client())
 		if futago.CodeOf(err) != futago.CodeConflict {
 			t.Errorf("with a record that names it: %v", err)
 		}
 	})
 	r.reg = registertest.New()
-	r.stopped(futago.MemberB, func(d *cluster.Dir) {
+	r.stopped(futago.MemberB, func(d *member.Dir) {
 		rec, err := raftfsm.Seize(t.Context(), d, r.reg.Client())
 		if err != nil || !rec.Holders.Only(futago.MemberB) {
 			t.Fatalf("%v, %v", rec, err)
 		}
 	})
-	r.stopped(futago.MemberA, func(d *cluster.Dir) {
+	r.stopped(futago.MemberA, func(d *member.Dir) {
 		if err := raftfsm.Follow(d); err != nil {
 			t.Fatal(err)
 		}
@@ -89,7 +89,7 @@ func TestSeize_OtherHistory_Stops(t *testing.T) {
 	l = r.leader()
 	r.propose(l, user(2, "alone"))
 	r.stop(l.id)
-	r.stopped(other, func(d *cluster.Dir) {
+	r.stopped(other, func(d *member.Dir) {
 		if _, err := raftfsm.Seize(t.Context(), d, r.reg.Client()); err != nil {
 			t.Fatal(err)
 		}
@@ -110,7 +110,7 @@ func TestSeize_OtherHistory_Stops(t *testing.T) {
 func TestSeize_NeverRan_Refused(t *testing.T) {
 	r := newRig(t, registertest.New())
 	r.reg = registertest.New()
-	r.stopped(futago.MemberA, func(d *cluster.Dir) {
+	r.stopped(futago.MemberA, func(d *member.Dir) {
 		if _, err := raftfsm.Seize(t.Context(), d, r.reg.Client()); futago.CodeOf(err) != futago.CodeConflict {
 			t.Error(err)
 		}
@@ -123,8 +123,8 @@ func TestSeize_OtherRuns_Refused(t *testing.T) {
 	other := l.id.Peer()
 	r.stop(other)
 	r.propose(r.leader(), user(2, "alone"))
-	r.stopped(other, func(d *cluster.Dir) {
-		if _, err := d.AddMember(l.id, cluster.Addresses{Cluster: l.link.Addr().String(), Joins: 99}); err != nil {
+	r.stopped(other, func(d *member.Dir) {
+		if _, err := d.AddMember(l.id, member.Addresses{Cluster: l.link.Addr().String(), Joins: 99}); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := raftfsm.Seize(t.Context(), d, r.reg.Client()); futago.CodeOf(err) != futago.CodeConflict || !r.reg.Current().Holders.Only(l.id) {

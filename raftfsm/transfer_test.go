@@ -83,7 +83,7 @@ func TestLoss(t *testing.T) {
 	r.start("a")
 	r.start("b")
 	r.ready()
-	ends := func(why raftfsm.LossReason, end func(l *member)) {
+	ends := func(why raftfsm.LossReason, end func(l *testMember)) {
 		t.Helper()
 		l := r.leader()
 		term := l.node.Proof().Term
@@ -93,11 +93,11 @@ func TestLoss(t *testing.T) {
 			t.Errorf("%q, not %q", lost.Why, why)
 		}
 	}
-	ends(raftfsm.LostHandedOver, func(l *member) {
+	ends(raftfsm.LostHandedOver, func(l *testMember) {
 		wait(t, "a switch", func() bool { return l.node.Switch(t.Context()) == nil })
 	})
 	r.ready()
-	ends(raftfsm.LostMajority, func(l *member) { r.reg.SetDown(true); r.kill(l.id.Peer()) })
+	ends(raftfsm.LostMajority, func(l *testMember) { r.reg.SetDown(true); r.kill(l.id.Peer()) })
 	r.reg.SetDown(false)
-	ends(raftfsm.LostStopped, func(l *member) { r.stop(l.id) })
+	ends(raftfsm.LostStopped, func(l *testMember) { r.stop(l.id) })
 }

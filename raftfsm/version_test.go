@@ -51,7 +51,7 @@ func TestFounding_SurvivesRestartAndAnotherLeader(t *testing.T) {
 		}
 		return b.node.Acting()
 	})
-	for _, m := range []*member{a, b} {
+	for _, m := range []*testMember{a, b} {
 		note, _, err := notes.Get(t.Context(), m.store.Records(), "first")
 		v := m.mach.Version()
 		if err != nil || note != "founded" || v != clusterversion.Supported {
@@ -70,7 +70,7 @@ func TestVersion_WaitsForAllMembers(t *testing.T) {
 	}
 	a, b := r.start(futago.MemberA), r.start(futago.MemberB)
 	r.propose(a, user(1, "old entry type"))
-	for _, m := range []*member{a, b} {
+	for _, m := range []*testMember{a, b} {
 		_, err := m.node.Propose(t.Context(), newerEntry())
 		if futago.CodeOf(err) != futago.CodeIncompatible || !strings.Contains(err.Error(), "upgrade manager w") {
 			t.Errorf("through %s: %v", m.id, err)

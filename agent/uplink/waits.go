@@ -9,5 +9,5 @@ import (
 // StartWaits reports whether the leader has postponed one run's start. That is no fault of the manager,
 // so other requests stay with it, and do not wait.
 func StartWaits(err error) bool {
-	return fact.Is(fact.InError(err), finding.LostRun, owed.FileOpen, owed.FileAway, owed.FileUnchecked)
+	return fact.Is(fact.InError(err), clusterfact.LostRun, workfact.FileOpen, workfact.FileAway, workfact.FileUnchecked)
 }

@@ -38,7 +38,7 @@ func (w *Watches) CheckFile(node futago.FacilityID, o *futago.RunOrder) error {
 	}
 }
 
-func awaitsWriter(err error) bool { return err != nil && fact.Is(fact.InError(err), owed.FileOpen) }
+func awaitsWriter(err error) bool { return err != nil && fact.Is(fact.InError(err), workfact.FileOpen) }
 
 // takeCheck begins a check for a run on another node, and reports whether it is new. The caller holds mu.
 func (w *Watches) takeCheck(t futago.Topic) bool {
@@ -52,7 +52,7 @@ func (w *Watches) takeCheck(t futago.Topic) bool {
 		if err := w.check(c); err != nil {
 			r.Verdict.Refusal = err.Error()
 			r.Verdict.Waits = awaitsWriter(err)
-			r.Verdict.Away = fact.Is(fact.InError(err), owed.FileAway)
+			r.Verdict.Away = fact.Is(fact.InError(err), workfact.FileAway)
 		}
 		_ = w.o.Managers.Send(w.ctx, consumed.ReportPath, r, &consumed.Holder{}) // the leader asks again
 		w.mu.Lock()
@@ -66,7 +66,7 @@ func (w *Watches) takeCheck(t futago.Topic) bool {
 // been on another host meanwhile, and the files that arrived there are new only to this agent.
 func (w *Watches) check(c consumed.Check) error {
 	err := w.inspect(c)
-	if err == nil || !fact.Is(fact.InError(err), owed.FileReplaced) {
+	if err == nil || !fact.Is(fact.InError(err), workfact.FileReplaced) {
 		return err
 	}
 	for _, x := range w.watchersOf(&c) {
@@ -85,18 +85,18 @@ func (w *Watches) inspect(c consumed.Check) error {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil
 	case err != nil:
-		return owed.FileUnreadable.Error(futago.CodeUnavailable, c.Work, fact.Of(err))
+		return workfact.FileUnreadable.Error(futago.CodeUnavailable, c.Work, fact.Of(err))
 	}
 	now := sighting{Stamp{info.Size(), info.ModTime().UnixNano()}, fileIdentity(path), directoryOf(path)}
 	differs := !now.isOf(&c)
 	expected := func(x *watcher) bool { return x.expectsAnother(&c, now) }
 	switch {
 	case differs && replaced(c.Identity, now.identity), slices.ContainsFunc(w.watchersOf(&c), expected):
-		return owed.FileReplaced.Error(futago.CodeConflict, c.Work)
+		return workfact.FileReplaced.Error(futago.CodeConflict, c.Work)
 	case differs && c.Unchanged:
-		return owed.FileChanged.Error(futago.CodeConflict, c.Work)
+		return workfact.FileChanged.Error(futago.CodeConflict, c.Work)
 	case !slices.ContainsFunc(w.watchersOf(&c), (*watcher).firesOnChange) && hasWriter(path):
-		return owed.FileOpen.Error(futago.CodeUnavailable, c.Work)
+		return workfact.FileOpen.Error(futago.CodeUnavailable, c.Work)
 	}
 	return nil
 }
@@ -108,9 +108,9 @@ func (w *Watches) whyAbsent(c *consumed.Check, searched Directory) error {
 	inPlace := err == nil && directoryOf(path) == searched
 	unmounted := func(x *watcher) bool { return x.sawOnAnotherMount(c.Path, searched) }
 	if !inPlace || slices.ContainsFunc(w.watchersOf(c), unmounted) {
-		return owed.FileAway.Error(futago.CodeUnavailable, c.Work)
+		return workfact.FileAway.Error(futago.CodeUnavailable, c.Work)
 	}
-	return owed.FileGone.Error(futago.CodeConflict, c.Work)
+	return workfact.FileGone.Error(futago.CodeConflict, c.Work)
 }
 
 // sawOnAnotherMount reports whether a file was last seen on a file system that is no longer at its path.

@@ -32,8 +32,8 @@ import (
 // does, in memory.
 type site struct {
 	t    testing.TB
-	keys *cluster.Keys
-	ca   *cluster.AgentCA
+	keys *member.Keys
+	ca   *member.AgentCA
 
 	mu   sync.Mutex // guards what follows
 	news *sync.Cond
@@ -74,9 +74,9 @@ type siteManager struct {
 }
 
 func newSite(t testing.TB) *site {
-	d, err := cluster.Init(cluster.InitOptions{
-		Dir: filepath.Join(t.TempDir(), "a"), ClusterName: "test", ThirdVote: cluster.ThirdVoteRegister, Invitation: "fgw1.x",
-		Addresses: cluster.Addresses{Cluster: "127.0.0.1:7701", API: "127.0.0.1:7700"}, Now: time.Now(),
+	d, err := member.Init(member.InitOptions{
+		Dir: filepath.Join(t.TempDir(), "a"), ClusterName: "test", ThirdVote: member.ThirdVoteRegister, Invitation: "fgw1.x",
+		Addresses: member.Addresses{Cluster: "127.0.0.1:7701", API: "127.0.0.1:7700"}, Now: time.Now(),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -229,7 +229,7 @@ func (m *siteManager) answer(r *http.Request) (any, *futago.Error) {
 func (m *siteManager) enrol(r *http.Request, in futago.Enrolment) (any, *futago.Error) {
 	s := m.site
 	now := time.Now().Add(s.offset)
-	key, err := cluster.ParseAgentKey(in.CSR)
+	key, err := member.ParseAgentKey(in.CSR)
 	id := ""
 	if err == nil && in.Token == "" {
 		id, err = s.ca.Verify(r.TLS.PeerCertificates, now)

@@ -88,7 +88,7 @@ func (c *agentUpgradeCmd) hosts(ctx context.Context, cl *client.Client) ([]*agen
 		return nil, err
 	}
 	var wanted []futago.Node
-	x := repository.New(r.Nodes, r.Scopes)
+	x := node.New(r.Nodes, r.Scopes)
 	for _, id := range c.Nodes {
 		if _, scope := x.Scope(id); !scope && len(x.Members(id)) == 0 {
 			return nil, futago.Errorf(futago.CodeNotFound, "there is no node or scope %q", id).WithAction("see futago nodes and futago scopes")

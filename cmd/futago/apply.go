@@ -69,11 +69,11 @@ type planOutcome struct {
 }
 
 func outcomeOfPlan(plan *configdir.Plan, dryRun bool) planOutcome {
-	count := map[repository.Effect]int{}
+	count := map[node.Effect]int{}
 	for _, c := range plan.Changes {
 		count[c.Effect]++
 	}
-	o := planOutcome{plan, effect.Changed, dryRun, count[repository.Added], count[repository.Changed], count[repository.Removed]}
+	o := planOutcome{plan, effect.Changed, dryRun, count[node.Added], count[node.Changed], count[node.Removed]}
 	switch len(plan.Changes) {
 	case 0:
 		o.Effect = effect.Unchanged

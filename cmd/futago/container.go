@@ -70,7 +70,7 @@ func (c *containerManagerCmd) Run(e *env) error {
 	if err := prepareContainer("/etc/futago", config.Default().DataDir); err != nil {
 		return err
 	}
-	if !cluster.Exists(config.Default().DataDir) {
+	if !member.Exists(config.Default().DataDir) {
 		if errPassword != nil {
 			return errPassword
 		}
@@ -121,11 +121,11 @@ func (c *containerManagerCmd) address() string {
 }
 
 // create makes a single host.
-func (c *containerManagerCmd) create(e *env, password string) error {
+func (c *containerManagerCmd) create(e *env, adminPassword string) error {
 	if c.Name == "" {
 		return futago.Errorf(futago.CodeInvalid, "the first start needs the cluster's name").WithAction("set FUTAGO_NAME")
 	}
-	_, err := account.HashPassword(e.ctx, password)
+	_, err := password.HashPassword(e.ctx, adminPassword)
 	if err := cmp.Or(checkName(c.Admin), err); err != nil {
 		return err
 	}
@@ -184,7 +184,7 @@ func (c *containerManagerCmd) addFirstAdmin(e *env, password string, errPassword
 
 // publish gives the manager a changed address, and prints that of the console.
 func (c *containerManagerCmd) publish(e *env) error {
-	d, err := cluster.OpenShared(config.Default().DataDir)
+	d, err := member.OpenShared(config.Default().DataDir)
 	if err != nil {
 		return err
 	}
@@ -253,7 +253,7 @@ type containerHealthCmd struct{}
 func (*containerHealthCmd) Run(e *env) error {
 	ctx, cancel := context.WithTimeout(e.ctx, 5*time.Second)
 	defer cancel()
-	if !cluster.Exists(config.Default().DataDir) {
+	if !member.Exists(config.Default().DataDir) {
 		conn, err := new(net.Dialer).DialContext(ctx, "tcp", "127.0.0.1"+witnessListen)
 		if err != nil {
 			return errUnhealthy(err)

@@ -69,7 +69,7 @@ func (*diagCmd) timeline(e *env, since time.Time) error {
 		return err
 	}
 	defer cl.Close()
-	var r diary.Report
+	var r processlog.Report
 	if err := cl.Get(e.ctx, "/api/v1/diary", sinceQuery(since), &r); err != nil {
 		return err
 	}
@@ -84,12 +84,12 @@ func (*diagCmd) timelineAlone(e *env, since time.Time) error {
 	return showTimeline(e, r)
 }
 
-func diaryAlone(e *env, since time.Time) (diary.Report, error) {
-	records, err := diary.Read(e.global.Dir, since)
-	return diary.Report{Since: since, Now: time.Now(), Parts: []diary.Part{{Records: records}}}, err
+func diaryAlone(e *env, since time.Time) (processlog.Report, error) {
+	records, err := processlog.Read(e.global.Dir, since)
+	return processlog.Report{Since: since, Now: time.Now(), Parts: []processlog.Part{{Records: records}}}, err
 }
 
-func showTimeline(e *env, r diary.Report) error {
+func showTimeline(e *env, r processlog.Report) error {
 	if e.global.Output == "json" {
 		return e.print(r, func(*tabwriter.Writer) {})
 	}
@@ -117,16 +117,16 @@ func (c *diagCmd) archive(e *env, since time.Time) error {
 		return err
 	}
 	defer body.Close()
-	var scripts []diag.Source
+	var scripts []supportbundle.Source
 	if len(e.global.API) == 0 { // the manager's user may not read the journal
-		scripts = diag.GroupScripts(e.ctx, since)
+		scripts = supportbundle.GroupScripts(e.ctx, since)
 	}
 	return c.write(e, func(w io.Writer) error {
 		if scripts == nil {
 			_, err := io.Copy(w, body)
 			return err
 		}
-		a := diag.New(w, time.Now())
+		a := supportbundle.New(w, time.Now())
 		if err := a.Copy(body); err != nil {
 			return err
 		}
@@ -139,16 +139,16 @@ func (c *diagCmd) archiveAlone(e *env, since time.Time) error {
 		return futago.Errorf(futago.CodeNotFound, "data directory %s does not exist", e.global.Dir).WithAction("name it with --dir").Wrap(err)
 	}
 	return c.write(e, func(w io.Writer) error {
-		a := diag.New(w, time.Now())
-		err := a.Add("", diag.Source{Name: "timeline.txt", Write: func(w io.Writer) error {
+		a := supportbundle.New(w, time.Now())
+		err := a.Add("", supportbundle.Source{Name: "timeline.txt", Write: func(w io.Writer) error {
 			r, err := diaryAlone(e, since)
 			return errors.Join(r.WriteTimeline(w, time.UTC), err)
-		}}, diag.Source{Name: "config.toml", Write: func(w io.Writer) error {
+		}}, supportbundle.Source{Name: "config.toml", Write: func(w io.Writer) error {
 			cfg, err := loadHostConfig(c.Config)
 			return errors.Join(err, toml.NewEncoder(w).Encode(cfg))
 		}})
-		err = errors.Join(err, a.Add("", diag.GroupScripts(e.ctx, since)...))
-		return errors.Join(err, a.Add("host", diag.Host(e.global.Dir)...), a.Close())
+		err = errors.Join(err, a.Add("", supportbundle.GroupScripts(e.ctx, since)...))
+		return errors.Join(err, a.Add("host", supportbundle.Host(e.global.Dir)...), a.Close())
 	})
 }
 

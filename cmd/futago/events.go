@@ -138,7 +138,7 @@ func eventHeader(t *tabwriter.Writer) {
 // explainMisses says on standard error what a search may have missed.
 func explainMisses(e *env, cl *client.Client, q futago.EventQuery, empty bool) {
 	if at := late.First(warning.Ignore(e.ctx), q, cl.Events); !at.IsZero() {
-		fmt.Fprintf(e.err, "Note: %s; add --late to list them.\n", fact.Text(finding.LateEvents.New(at.Local().Format(time.DateTime))))
+		fmt.Fprintf(e.err, "Note: %s; add --late to list them.\n", fact.Text(clusterfact.LateEvents.New(at.Local().Format(time.DateTime))))
 	}
 	if empty && q.Text != "" && !strings.Contains(q.Text, "*") && e.global.Output != "json" {
 		fmt.Fprintln(e.err, "Only whole words match. '*word' also searches inside words.")

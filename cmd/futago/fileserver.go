@@ -55,7 +55,7 @@ func (c *monitorCmd) Run(e *env, k *kong.Context) error {
 			defer cancel()
 			message := groupdef.MonitorMessage{Severity: s, Text: text, At: time.Now()}
 			if nodehost.SendMessage(ctx, nodeRunDir(), message) != nil {
-				_ = local.Report(ctx, e.global.Dir, control.Report{Topic: groupdef.MonitorTopic, Severity: s, Message: text}) // no manager runs here, as a rule
+				_ = local.Report(ctx, e.global.Dir, controllerlink.Report{Topic: groupdef.MonitorTopic, Severity: s, Message: text}) // no manager runs here, as a rule
 			}
 		},
 	}.Run(e.ctx))

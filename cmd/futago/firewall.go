@@ -30,7 +30,7 @@ func noteFirewall(e *env, n firewall.Need) {
 func memberPorts(cfg *config.Config) firewall.Need {
 	n := firewall.Need{Service: "futago"}
 	n.Add("tcp", cfg.ClusterListen)
-	if d, err := cluster.OpenShared(cfg.DataDir); err == nil {
+	if d, err := member.OpenShared(cfg.DataDir); err == nil {
 		node := d.Node()
 		n.Address, _ = netip.ParseAddr(hostOf(node.Members[node.Member].Cluster)) // it may be a name
 		if node.Member == futago.MemberW {

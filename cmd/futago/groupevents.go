@@ -20,15 +20,15 @@ const (
 // an event waits in memory until it is back.
 type groupEvents struct {
 	log     *slog.Logger
-	send    func(context.Context, control.Report) error
+	send    func(context.Context, controllerlink.Report) error
 	waiting chan struct{}
 }
 
-func newGroupEvents(log *slog.Logger, send func(context.Context, control.Report) error) groupEvents {
+func newGroupEvents(log *slog.Logger, send func(context.Context, controllerlink.Report) error) groupEvents {
 	return groupEvents{log: log, send: send, waiting: make(chan struct{}, maxWaitingGroupEvents)}
 }
 
-func (g groupEvents) try(ctx context.Context, r control.Report) error {
+func (g groupEvents) try(ctx context.Context, r controllerlink.Report) error {
 	ctx, cancel := context.WithTimeout(ctx, reportPatience)
 	defer cancel()
 	return g.send(ctx, r)
@@ -36,7 +36,7 @@ func (g groupEvents) try(ctx context.Context, r control.Report) error {
 
 // report does not repeat an event whose outcome is unknown.
 func (g groupEvents) report(ctx context.Context, s futago.Severity, message string, f *futago.Fact) {
-	r := control.Report{Topic: futago.GroupTopic, Severity: s, Message: message, Fact: f}
+	r := controllerlink.Report{Topic: futago.GroupTopic, Severity: s, Message: message, Fact: f}
 	err := g.try(ctx, r)
 	if err == nil {
 		return

@@ -21,7 +21,7 @@ func TestGroupEventsWaitForTheController(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		back := time.Now().Add(time.Minute)
 		var sent atomic.Int32
-		events := newGroupEvents(slog.New(slog.DiscardHandler), func(context.Context, control.Report) error {
+		events := newGroupEvents(slog.New(slog.DiscardHandler), func(context.Context, controllerlink.Report) error {
 			if time.Now().Before(back) {
 				return os.ErrNotExist
 			}

@@ -59,7 +59,7 @@ func (c *groupsServeCmd) Run(e *env) error {
 		return err
 	}
 	o := groupOptions(e, &cfg)
-	dir, err := cluster.OpenShared(cfg.DataDir)
+	dir, err := member.OpenShared(cfg.DataDir)
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func (c *groupsServeCmd) Run(e *env) error {
 	defer func() { w.Close() }() // its client may be replaced
 	w.Logger = o.Logger
 	o.Leader = w
-	o.Report = newGroupEvents(o.Logger, func(ctx context.Context, r control.Report) error {
+	o.Report = newGroupEvents(o.Logger, func(ctx context.Context, r controllerlink.Report) error {
 		return local.Report(ctx, cfg.DataDir, r)
 	}).report
 	return c.serve(e, o, &cfg, (&guestReporter{members: w.members.Load}).report)
@@ -148,7 +148,7 @@ func groupOptions(e *env, cfg *config.Config) host.Options {
 type way struct {
 	*report.Client
 	grouplink.Link
-	dir     *cluster.Dir
+	dir     *member.Dir
 	cfg     config.Config
 	member  futago.MemberID
 	joined  string // the directory identity that the keys belong to
@@ -157,7 +157,7 @@ type way struct {
 	peerFailed atomic.Bool
 }
 
-func newWay(dir *cluster.Dir, cfg config.Config) *way {
+func newWay(dir *member.Dir, cfg config.Config) *way {
 	w := &way{cfg: cfg, member: dir.Node().Member}
 	w.Listen = cfg.ClusterListen
 	w.Further = cfg.Controller.PeerHosts()
@@ -166,7 +166,7 @@ func newWay(dir *cluster.Dir, cfg config.Config) *way {
 }
 
 // use connects with the keys in dir from now on.
-func (w *way) use(dir *cluster.Dir) {
+func (w *way) use(dir *member.Dir) {
 	n := dir.Node()
 	d := link.NewDialer(n.ClusterID, dir.Keys(), nil)
 	d.UseBook(dial.Open(dir.Path(dial.File)))
@@ -183,7 +183,7 @@ func (w *way) reloadKeys() {
 	if n := w.dir.Node(); n.Directory == w.joined || n.Member != w.member {
 		return
 	}
-	if dir, err := cluster.OpenShared(w.dir.Path()); err == nil {
+	if dir, err := member.OpenShared(w.dir.Path()); err == nil {
 		w.Close()
 		w.use(dir)
 	}
@@ -197,7 +197,7 @@ func (w *way) follow() {
 }
 
 // Report implements [host.Leader].
-func (w *way) Report(ctx context.Context, r futago.GroupReport) (futago.GroupOrders, control.Instant, error) {
+func (w *way) Report(ctx context.Context, r futago.GroupReport) (futago.GroupOrders, controllerlink.Instant, error) {
 	o, sent, err := w.Client.Report(ctx, r)
 	_, paired := w.dir.Node().Members[w.member.Peer()]
 	failed := w.peerFailed.Swap(false) || err != nil && ctx.Err() == nil

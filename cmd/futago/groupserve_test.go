@@ -13,13 +13,13 @@ import (
 
 func TestGroupServiceReloadsKeys(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "data")
-	create := func() *cluster.Dir {
+	create := func() *member.Dir {
 		if err := os.RemoveAll(path); err != nil {
 			t.Fatal(err)
 		}
-		d, err := cluster.Init(cluster.InitOptions{
-			Dir: path, ClusterName: "plant", ThirdVote: cluster.ThirdVoteManager, Now: time.Now(),
-			Addresses: cluster.Addresses{Cluster: "127.0.0.1:1", API: "127.0.0.1:2"},
+		d, err := member.Init(member.InitOptions{
+			Dir: path, ClusterName: "plant", ThirdVote: member.ThirdVoteManager, Now: time.Now(),
+			Addresses: member.Addresses{Cluster: "127.0.0.1:1", API: "127.0.0.1:2"},
 		})
 		if err != nil {
 			t.Fatal(err)

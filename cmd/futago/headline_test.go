@@ -53,14 +53,14 @@ func TestStateSinceIncludesARestart(t *testing.T) {
 }
 
 func TestHeadlineSaysWhereTheFaultLies(t *testing.T) {
-	silent := finding.ManagerSilent.New("b", nil)
+	silent := clusterfact.ManagerSilent.New("b", nil)
 	for want, findings := range map[string][]*futago.Fact{
-		"the network of host a is faulty; this manager only spools traps": {finding.NetworkFaulty.New("a"), finding.OutOfReach.New("b")},
-		"manager b has continued alone; this manager only spools traps":   {silent, finding.ContinuedAlone.New("b")},
-		"manager b runs, but does not answer; nothing can be changed":     {finding.ManagersApart.New("b", nil)},
+		"the network of host a is faulty; this manager only spools traps": {clusterfact.NetworkFaulty.New("a"), clusterfact.OutOfReach.New("b")},
+		"manager b has continued alone; this manager only spools traps":   {silent, clusterfact.ContinuedAlone.New("b")},
+		"manager b runs, but does not answer; nothing can be changed":     {clusterfact.ManagersApart.New("b", nil)},
 	} {
 		st := futago.ClusterStatus{ReportedBy: "a", Redundancy: futago.RedundancyStoppedSafe}
-		finding.Add(&st, findings...)
+		clusterfact.Add(&st, findings...)
 		if !strings.HasPrefix(headline(&st), want) || repairAdvice(&st) != "" {
 			t.Errorf("got %q with the advice %q, want %q and none", headline(&st), repairAdvice(&st), want)
 		}

@@ -43,7 +43,7 @@ type importReport struct {
 
 // Run converts the files, prints the report and applies the objects.
 func (c *importPrometheusCmd) Run(e *env) error {
-	site := prometheus.Site{Nodes: repository.New(nil, nil)}
+	site := prometheus.Site{Nodes: node.New(nil, nil)}
 	cl, err := e.client()
 	if err == nil {
 		defer cl.Close()
@@ -100,7 +100,7 @@ func readSite(e *env, cl *client.Client, site *prometheus.Site) error {
 	if err := cl.Get(e.ctx, repositoryPath, nil, &all); err != nil {
 		return err
 	}
-	site.Nodes = repository.Of(all)
+	site.Nodes = node.Of(all)
 	return cl.Get(e.ctx, monitoring.Monitors.Path(), nil, &site.Monitors)
 }
 
@@ -126,7 +126,7 @@ func (c *importPrometheusCmd) print(e *env, r importReport) error {
 // importFiles returns the objects as futago apply reads them.
 func importFiles(r prometheus.Result) (map[string][]byte, error) {
 	var nodes, monitors bytes.Buffer
-	err := errors.Join(repository.WriteYAML(&nodes, futago.Repository{Nodes: r.Nodes}), yamljson.Write(&monitors, r.Monitors))
+	err := errors.Join(node.WriteYAML(&nodes, futago.Repository{Nodes: r.Nodes}), yamljson.Write(&monitors, r.Monitors))
 	files := map[string][]byte{"monitors.yaml": monitors.Bytes()}
 	if len(r.Nodes) > 0 {
 		files["repository.yaml"] = nodes.Bytes()

@@ -79,7 +79,7 @@ func (c *importHinemosCmd) Run(e *env) error {
 	link, _ := os.Readlink("/etc/localtime")
 	_, hostZone, _ := strings.Cut(link, "zoneinfo/")
 	result, err := hinemos.Convert(export, hinemos.Options{
-		Nodes: repository.Of(site), TimeZone: c.TimeZone, HostZone: cmp.Or(os.Getenv("TZ"), hostZone),
+		Nodes: node.Of(site), TimeZone: c.TimeZone, HostZone: cmp.Or(os.Getenv("TZ"), hostZone),
 		MailServer: c.MailServer, MailFrom: c.MailFrom, DisableTriggers: c.DisableTriggers,
 		Now: since.UTC().Truncate(time.Millisecond), StoredRoutes: kept,
 	})
@@ -179,7 +179,7 @@ func printImport(e *env, r importReport) error {
 	return e.print(r, func(t *tabwriter.Writer) {
 		for _, change := range r.Changes {
 			fmt.Fprintf(t, "%s: %s\n", change.Object, change.Effect)
-			if change.Effect != repository.Added {
+			if change.Effect != node.Added {
 				writeDiff(t, change.Before, change.After)
 			}
 		}

@@ -47,7 +47,7 @@ func confirmInterruptions(e *env, leaving *whose) error {
 	defer cl.Close()
 	runs, _ := interruptions(e, cl, leaving) // the command must also work if they cannot be listed
 	for _, run := range runs {
-		fmt.Fprintln(e.err, printable(fact.Text(finding.RunInterrupted.New(run))))
+		fmt.Fprintln(e.err, printable(fact.Text(clusterfact.RunInterrupted.New(run))))
 	}
 	if len(runs) == 0 || agrees(e, "Interrupt them?") {
 		return nil
@@ -65,7 +65,7 @@ func listInterruptions(e *env, leaving *whose) error {
 			row(t, "No run would be interrupted.")
 		}
 		for _, run := range runs {
-			row(t, printable(fact.Text(finding.RunInterrupted.New(run))))
+			row(t, printable(fact.Text(clusterfact.RunInterrupted.New(run))))
 		}
 	})
 }

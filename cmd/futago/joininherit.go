@@ -30,7 +30,7 @@ func chosenIn(path string) chosen {
 
 // inherit fills the other settings from a join token.
 func (own chosen) inherit(cfg config.Config, token string) (config.Config, error) {
-	next, err := cluster.Inherit(token, cfg)
+	next, err := member.Inherit(token, cfg)
 	if own.timing {
 		next.Timing = cfg.Timing
 	}
@@ -42,12 +42,12 @@ func (own chosen) inherit(cfg config.Config, token string) (config.Config, error
 
 // inheritedConfig returns the new member's configuration, and saves what it inherits.
 func (c *joinCmd) inheritedConfig(e *env) (config.Config, error) {
-	if _, _, err := cluster.ReadJoinToken(c.Token); err != nil { // before defaults are written, which would count as chosen
+	if _, _, err := member.ReadJoinToken(c.Token); err != nil { // before defaults are written, which would count as chosen
 		return config.Config{}, err
 	}
 	own := chosenIn(c.Config)
 	cfg, err := c.config(e)
-	if err != nil || cluster.Exists(cfg.DataDir) {
+	if err != nil || member.Exists(cfg.DataDir) {
 		return cfg, err
 	}
 	next, err := own.inherit(cfg, c.Token)

@@ -89,8 +89,8 @@ func loadConfig(e *env, path string) (config.Config, error) {
 }
 
 // addresses are where the new member is reached.
-func (p *placement) addresses(cfg config.Config) cluster.Addresses {
-	a := cluster.Addresses{Cluster: p.Cluster, API: p.Address}
+func (p *placement) addresses(cfg config.Config) member.Addresses {
+	a := member.Addresses{Cluster: p.Cluster, API: p.Address}
 	if a.API == "" {
 		host, _, err := net.SplitHostPort(p.Cluster)
 		_, port, err2 := net.SplitHostPort(cfg.APIListen)
@@ -158,7 +158,7 @@ func (c *initCmd) Run(e *env) error {
 		return err
 	}
 	warnDynamicAddress(e, c.Cluster)
-	kind := cluster.ThirdVoteManager
+	kind := member.ThirdVoteManager
 	var register string
 	if c.Isolation {
 		c.Witness = registers.Isolation
@@ -167,10 +167,10 @@ func (c *initCmd) Run(e *env) error {
 		c.Witness = rule.Address
 	}
 	if c.Single {
-		kind, register = cluster.ThirdVoteRegister, single.Address
+		kind, register = member.ThirdVoteRegister, single.Address
 	}
 	if c.Witness != "" {
-		kind = cluster.ThirdVoteRegister
+		kind = member.ThirdVoteRegister
 		choice, _, err := c.choose(e, c.Witness, func() (string, error) { return c.Name, nil })
 		if err == nil && choice.Kind() == registers.KindIsolation {
 			err = checkIsolation(e, cfg)
@@ -185,7 +185,7 @@ func (c *initCmd) Run(e *env) error {
 		return err
 	}
 	defer d.Close()
-	if kind == cluster.ThirdVoteRegister {
+	if kind == member.ThirdVoteRegister {
 		if err := createRecord(e, register, d); err != nil {
 			return fmt.Errorf("the directory was created, but not the third vote's record (repeat the command): %w", err)
 		}
@@ -204,7 +204,7 @@ Next:
 	if register == rule.Address {
 		fmt.Fprintf(e.out, "  futago fence-device set FILE%s         a fence device for each host (futago help third-vote)\n", dir)
 	}
-	if kind == cluster.ThirdVoteManager {
+	if kind == member.ThirdVoteManager {
 		fmt.Fprintf(e.out, "  futago token join --member w%s         the token for the third host; nothing is written before b or w has joined\n", dir)
 	}
 	return nil
@@ -212,10 +212,10 @@ Next:
 
 // directory makes the data directory, or opens the one that an interrupted
 // init of the same cluster made and that no manager has started on yet.
-func (c *initCmd) directory(cfg config.Config, kind cluster.ThirdVote, register string) (*cluster.Dir, error) {
+func (c *initCmd) directory(cfg config.Config, kind member.ThirdVote, register string) (*member.Dir, error) {
 	_, err := os.Stat(filepath.Join(cfg.DataDir, "raft.db"))
-	if cluster.Exists(cfg.DataDir) && errors.Is(err, fs.ErrNotExist) {
-		d, err := cluster.Open(cfg.DataDir)
+	if member.Exists(cfg.DataDir) && errors.Is(err, fs.ErrNotExist) {
+		d, err := member.Open(cfg.DataDir)
 		if err != nil {
 			return nil, err
 		}
@@ -224,7 +224,7 @@ func (c *initCmd) directory(cfg config.Config, kind cluster.ThirdVote, register 
 				a.Joins, a.Revision = old.Joins, old.Revision+1
 				_, err = d.AddMember(n.Member, a)
 			}
-			if err == nil && kind == cluster.ThirdVoteRegister { // the first try may have named a wrong one
+			if err == nil && kind == member.ThirdVoteRegister { // the first try may have named a wrong one
 				err = d.SetRegister(register, n.Generation)
 			}
 			return d, err
@@ -233,13 +233,13 @@ func (c *initCmd) directory(cfg config.Config, kind cluster.ThirdVote, register 
 			return nil, err
 		}
 	}
-	return cluster.Init(cluster.InitOptions{
+	return member.Init(member.InitOptions{
 		Dir: cfg.DataDir, ClusterName: c.Name, ThirdVote: kind, Invitation: register,
 		Addresses: c.addresses(cfg), Now: time.Now(),
 	})
 }
 
-func createRecord(e *env, address string, d *cluster.Dir) error {
+func createRecord(e *env, address string, d *member.Dir) error {
 	choice, err := registers.Decode(address)
 	if err != nil {
 		return err
@@ -281,7 +281,7 @@ func (c *joinCmd) Run(e *env) error {
 		return err
 	}
 	warnDynamicAddress(e, c.Cluster)
-	d, err := cluster.Join(e.ctx, cluster.JoinOptions{
+	d, err := member.Join(e.ctx, member.JoinOptions{
 		Dir: cfg.DataDir, Token: c.Token, Addresses: c.addresses(cfg), Now: time.Now(),
 	})
 	if err != nil {
@@ -328,7 +328,7 @@ func (c *managerCmd) Run(e *env) error {
 	if err := supervise.Attach(); err != nil {
 		return err
 	}
-	link, err := control.Inherited()
+	link, err := controllerlink.Inherited()
 	if err != nil {
 		return err
 	}

@@ -42,7 +42,7 @@ func noteReach(e *env, cl *client.Client, changes ...monitorChange) {
 	if err != nil {
 		return
 	}
-	nodes := repository.Of(site)
+	nodes := node.Of(site)
 	for i := range changes {
 		reached := changes[i].reach(nodes)
 		count := len(reached)
@@ -117,7 +117,7 @@ func decodeMonitorChange(name string, before, after json.RawMessage) monitorChan
 }
 
 // reach returns the nodes that gain or lose the monitor, or keep it with other settings.
-func (c *monitorChange) reach(nodes *repository.Index) (reached []string) {
+func (c *monitorChange) reach(nodes *node.Index) (reached []string) {
 	next := c.after.Directed() // as the manager would store it
 	before := ownSettings(&c.before, nodes)
 	after := ownSettings(&next, nodes)
@@ -148,7 +148,7 @@ func sharedSettings(m *monitoring.Monitor) []byte {
 }
 
 // ownSettings encodes the use and the overrides of each node for which a monitor is not paused or overridden as disabled.
-func ownSettings(m *monitoring.Monitor, nodes *repository.Index) map[futago.FacilityID][]byte {
+func ownSettings(m *monitoring.Monitor, nodes *node.Index) map[futago.FacilityID][]byte {
 	policy := monitoring.Policy{Monitor: m} // NewPolicy needs a valid monitor
 	settings := map[futago.FacilityID][]byte{}
 	for _, id := range nodes.Nodes(m.On) {

@@ -9,7 +9,7 @@ import (
 )
 
 func TestMonitorReach(t *testing.T) {
-	nodes := repository.New([]futago.Node{{ID: "blog"}, {ID: "db"}, {ID: "shop"}, {ID: "wiki"}},
+	nodes := node.New([]futago.Node{{ID: "blog"}, {ID: "db"}, {ID: "shop"}, {ID: "wiki"}},
 		[]futago.Scope{{ID: "WEB", Nodes: []futago.FacilityID{"blog", "shop", "wiki"}}})
 	const (
 		web    = `"on":"WEB","http":{"url":"{{node.url}}"}`

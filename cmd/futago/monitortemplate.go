@@ -86,7 +86,7 @@ func (c *monitorTemplateCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	site := templates.Site{Index: repository.Of(futago.Repository{}), Monitors: stored}
+	site := templates.Site{Index: node.Of(futago.Repository{}), Monitors: stored}
 	list, err := template.Named(c.Name).Print(site.WithOrigins(all), cmp.Or(c.On, futago.FacilityID(c.Template)), values)
 	if err != nil {
 		return err

@@ -60,10 +60,10 @@ func (c *recoverCmd) Run(e *env) error {
 	o := repair.Options{
 		Config: cfg, ConfigFile: c.Config, Token: c.Token, Peer: c.Peer, Lost: c.Lost, DryRun: c.DryRun, Limit: c.Wait,
 		ConfirmOff: futago.MemberID(c.ConfirmOff),
-		Addresses:  cluster.Addresses{Cluster: c.Cluster, API: c.Address},
-		Show:       func(p recovery.Plan) { c.show(e, p) },
-		Step:       func(s recovery.Step) { fmt.Fprintf(e.err, "… %s\n", s.Text) },
-		Confirm:    func(p recovery.Plan, cluster string) error { return c.confirm(e, p, cluster) },
+		Addresses:  member.Addresses{Cluster: c.Cluster, API: c.Address},
+		Show:       func(p diagnosis.Plan) { c.show(e, p) },
+		Step:       func(s diagnosis.Step) { fmt.Fprintf(e.err, "… %s\n", s.Text) },
+		Confirm:    func(p diagnosis.Plan, cluster string) error { return c.confirm(e, p, cluster) },
 	}
 	if o.Addresses.API == "" && c.Cluster != "" {
 		o.Addresses = (&placement{Cluster: c.Cluster}).addresses(cfg)
@@ -73,7 +73,7 @@ func (c *recoverCmd) Run(e *env) error {
 	}
 	if c.Witness != "" {
 		if _, o.Password, err = c.choose(e, c.Witness, func() (string, error) {
-			d, err := cluster.OpenShared(cfg.DataDir)
+			d, err := member.OpenShared(cfg.DataDir)
 			if err != nil {
 				return "", err
 			}
@@ -105,7 +105,7 @@ func (c *recoverCmd) configuration(e *env) (config.Config, error) {
 }
 
 // show prints a plan.
-func (c *recoverCmd) show(e *env, p recovery.Plan) {
+func (c *recoverCmd) show(e *env, p diagnosis.Plan) {
 	if e.global.Output == "json" {
 		_ = printRecord(e, p) // an output that is closed is no reason to stop
 		return
@@ -138,11 +138,11 @@ func showDecisions(w io.Writer, decisions []string) {
 
 // confirm asks before the steps of a plan. Where something is lost, a key pressed by
 // habit is not enough.
-func (c *recoverCmd) confirm(e *env, p recovery.Plan, name string) error {
+func (c *recoverCmd) confirm(e *env, p diagnosis.Plan, name string) error {
 	if p.Vouch {
 		fmt.Fprintln(e.err, "\nYou confirm that the unreachable members are permanently lost and are not running anywhere.")
 	}
-	seizes := slices.ContainsFunc(p.Steps, func(s recovery.Step) bool { return s.Do == recovery.Seize })
+	seizes := slices.ContainsFunc(p.Steps, func(s diagnosis.Step) bool { return s.Do == diagnosis.Seize })
 	if seizes && c.ConfirmOff == "" {
 		fmt.Fprintln(e.err, groupsWait)
 	}

@@ -106,7 +106,7 @@ func (c *witnessMoveCmd) Run(e *env) error {
 	alone := false
 	return call(e, func(cl *client.Client, _ *struct{}) error {
 		if st, err := cl.Status(e.ctx); err == nil { // otherwise the move reports the cause
-			alone = finding.First(&st, finding.SingleHost, finding.NotJoined) != nil
+			alone = clusterfact.First(&st, clusterfact.SingleHost, clusterfact.NotJoined) != nil
 		}
 		in := httpapi.RegisterRequest{Register: c.To, Password: password}
 		return cl.Do(e.ctx, http.MethodPut, "/api/v1/third-vote", newKey(), in, nil)

@@ -135,7 +135,7 @@ func change(e *env, request func(*client.Client, *httpapi.Imported) error) error
 }
 
 func showDifferences(t *tabwriter.Writer, done httpapi.Imported) {
-	count := map[repository.Effect]int{}
+	count := map[node.Effect]int{}
 	for _, d := range done.Differences {
 		count[d.Effect]++
 		kind := "node"
@@ -151,12 +151,12 @@ func showDifferences(t *tabwriter.Writer, done httpapi.Imported) {
 	case len(done.Differences) == 0:
 		fmt.Fprintln(t, "Nothing differs.")
 	case done.DryRun:
-		fmt.Fprintf(t, "To be added %d, changed %d, removed %d. Nothing was changed.\n", count[repository.Added], count[repository.Changed], count[repository.Removed])
+		fmt.Fprintf(t, "To be added %d, changed %d, removed %d. Nothing was changed.\n", count[node.Added], count[node.Changed], count[node.Removed])
 	}
 }
 
 // fieldTexts tells how fields differ.
-func fieldTexts(fields []repository.FieldDifference) (out []string) {
+func fieldTexts(fields []node.FieldDifference) (out []string) {
 	for _, f := range fields {
 		text := f.Field + " " + f.New
 		switch {

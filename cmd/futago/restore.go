@@ -66,13 +66,13 @@ func (c *restoreCmd) Run(e *env) error {
 	}
 	switch {
 	case c.Third:
-		o.ThirdVote = cluster.ThirdVoteManager
+		o.ThirdVote = member.ThirdVoteManager
 	case c.Witness != "":
 		choice, _, err := c.choose(e, c.Witness, func() (string, error) { return m.ClusterName, nil })
 		if err != nil {
 			return err
 		}
-		o.ThirdVote, o.Register = cluster.ThirdVoteRegister, choice.Encode()
+		o.ThirdVote, o.Register = member.ThirdVoteRegister, choice.Encode()
 	}
 	warnOfRenaming(e, cfg)
 	if c.DryRun {
@@ -99,7 +99,7 @@ Next:
   futago controller%s
   futago token join --member b%s         the token for futago join on the other host
 `, m.ClusterName, cfg.DataDir, m.Entry, c.flag(), dir)
-	if n.ThirdVote == cluster.ThirdVoteManager {
+	if n.ThirdVote == member.ThirdVoteManager {
 		fmt.Fprintf(e.out, "  futago token join --member w%s         the token for the third host; nothing is written before b or w has joined\n", dir)
 	}
 	for _, name := range devices {

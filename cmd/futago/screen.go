@@ -24,12 +24,14 @@ var survives = map[futago.Redundancy]string{
 }
 
 // onOneHost reports whether the cluster was set up on one host, which is a normal way to run.
-func onOneHost(s *futago.ClusterStatus) bool { return finding.First(s, finding.SingleHost) != nil }
+func onOneHost(s *futago.ClusterStatus) bool {
+	return clusterfact.First(s, clusterfact.SingleHost) != nil
+}
 
 // faults returns the findings that call for action.
 func faults(s *futago.ClusterStatus) (list []string) {
-	for i, f := range finding.Of(s) {
-		if !fact.Is(f, finding.SingleHost) {
+	for i, f := range clusterfact.Of(s) {
+		if !fact.Is(f, clusterfact.SingleHost) {
 			list = append(list, s.Findings[i])
 		}
 	}
@@ -38,14 +40,14 @@ func faults(s *futago.ClusterStatus) (list []string) {
 
 // headline says where the fault lies, if that is known, and what the redundancy word means.
 func headline(s *futago.ClusterStatus) string {
-	meaning, cause := survives[s.Redundancy], finding.Diagnosis(s)
+	meaning, cause := survives[s.Redundancy], clusterfact.Diagnosis(s)
 	if onOneHost(s) && s.Redundancy == futago.RedundancyNoSpare {
 		meaning = "running on one host, with no redundancy"
 	}
 	if cause == nil {
 		return meaning
 	}
-	peerMayServe := finding.First(s, finding.ContinuedAlone, finding.OutOfReach) != nil
+	peerMayServe := clusterfact.First(s, clusterfact.ContinuedAlone, clusterfact.OutOfReach) != nil
 	if s.Redundancy == futago.RedundancyStoppedSafe && peerMayServe {
 		meaning = "this manager only spools traps"
 	}
@@ -55,15 +57,15 @@ func headline(s *futago.ClusterStatus) string {
 // onlyFenceDevices reports whether every finding is about a fence device, which recover cannot repair.
 func onlyFenceDevices(findings []*futago.Fact) bool {
 	return len(findings) > 0 && !slices.ContainsFunc(findings, func(f *futago.Fact) bool {
-		return fact.Find(f, finding.FenceMissing, finding.FenceUnchecked, finding.FenceFailing, finding.FenceUntested) == nil
+		return fact.Find(f, clusterfact.FenceMissing, clusterfact.FenceUnchecked, clusterfact.FenceFailing, clusterfact.FenceUntested) == nil
 	})
 }
 
 // repairAdvice is the next step after the findings, if they need one.
 func repairAdvice(s *futago.ClusterStatus) string {
-	findings := finding.Of(s)
+	findings := clusterfact.Of(s)
 	nothingToRepair := s.Redundancy == futago.RedundancyFull || announced(s)
-	beyondRecover := finding.First(s, finding.NotJoined, finding.SingleHost) != nil || onlyFenceDevices(findings)
+	beyondRecover := clusterfact.First(s, clusterfact.NotJoined, clusterfact.SingleHost) != nil || onlyFenceDevices(findings)
 	if nothingToRepair || beyondRecover {
 		return ""
 	}
@@ -75,23 +77,23 @@ func repairAdvice(s *futago.ClusterStatus) string {
 			return recoverAdvice
 		}
 	}
-	if finding.Sick(s) != nil || finding.First(s, finding.Fencing, finding.FencingFails, finding.ManagersApart, finding.ContinuedAlone) != nil {
+	if clusterfact.Sick(s) != nil || clusterfact.First(s, clusterfact.Fencing, clusterfact.FencingFails, clusterfact.ManagersApart, clusterfact.ContinuedAlone) != nil {
 		return "" // its own advice is complete
 	}
 	peer := s.ReportedBy.Peer()
 	for _, f := range findings {
 		switch {
-		case fact.Is(f, finding.ManagerSilent) && fact.Arg(f, "member") == string(peer):
+		case fact.Is(f, clusterfact.ManagerSilent) && fact.Arg(f, "member") == string(peer):
 			// In this order, because after a forced takeover an isolated host can lead.
 			return fmt.Sprintf("Check that host %s is connected, then start it if it is off. If it does not rejoin, run futago recover there.", peer)
-		case s.Redundancy == futago.RedundancySurvivesOne && fact.Is(f, finding.Rejoining, finding.Behind):
+		case s.Redundancy == futago.RedundancySurvivesOne && fact.Is(f, clusterfact.Rejoining, clusterfact.Behind):
 			return "Wait for it to catch up. If it does not, run futago recover on its host."
 		}
 	}
-	if len(findings) == 1 && fact.Is(findings[0], finding.WitnessSilent) {
+	if len(findings) == 1 && fact.Is(findings[0], clusterfact.WitnessSilent) {
 		return "Start the witness, or check the network to it. If it is lost for good, run futago recover on a manager's host."
 	}
-	if len(findings) > 0 && fact.Is(findings[0], finding.FloatingFails, finding.FloatingDiffers, finding.SettingDiffers, finding.VoteBlocked, finding.ControllerBlocked, finding.SharedFault) {
+	if len(findings) > 0 && fact.Is(findings[0], clusterfact.FloatingFails, clusterfact.FloatingDiffers, clusterfact.SettingDiffers, clusterfact.VoteBlocked, clusterfact.ControllerBlocked, clusterfact.SharedFault) {
 		return "" // its own advice is complete
 	}
 	return recoverAdvice
@@ -346,7 +348,7 @@ func showReceivers(t *tabwriter.Writer, s futago.ClusterStatus) {
 }
 
 // showHost writes what a controller knows of its host.
-func showHost(t *tabwriter.Writer, a control.Answer) {
+func showHost(t *tabwriter.Writer, a controllerlink.Answer) {
 	p := a.Host.Process
 	fmt.Fprintf(t, "Manager process: %s since %s", p.State, p.StartedAt.Local().Format(time.DateTime))
 	if p.LastExit != "" {

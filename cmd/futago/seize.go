@@ -37,7 +37,7 @@ func (c *seizeCmd) Run(e *env) error {
 	if c.NoLoss && c.Follow {
 		return futago.Errorf(futago.CodeInvalid, "--no-loss cannot be combined with --follow")
 	}
-	d, err := cluster.Open(e.global.Dir)
+	d, err := member.Open(e.global.Dir)
 	if err != nil {
 		return err
 	}

@@ -165,7 +165,7 @@ func (c *setupCmd) checkAdmin(ctx context.Context) error {
 	if c.password == "" {
 		return c.missing("--admin-password-file")
 	}
-	_, err := account.HashPassword(ctx, c.password)
+	_, err := password.HashPassword(ctx, c.password)
 	return cmp.Or(checkName(c.Admin), err)
 }
 

@@ -210,7 +210,7 @@ func (c *setupCmd) askAdmin(p *prompter) {
 	p.ask("Admin's name", c.Admin, func(s string) error { c.Admin = s; return checkName(s) })
 	for {
 		c.password = p.line("Admin's password: ", true)
-		_, err := account.HashPassword(p.e.ctx, c.password)
+		_, err := password.HashPassword(p.e.ctx, c.password)
 		if err == nil && p.line("Again: ", true) != c.password {
 			err = errors.New("the passwords differ")
 		}

@@ -88,7 +88,7 @@ func (c *setupCmd) askJoin(p *prompter) error {
 
 // awaitManager returns once futago status works on a host that has joined as a manager.
 func awaitManager(e *env, cfg config.Config) error {
-	if d, err := cluster.OpenShared(cfg.DataDir); err != nil || d.Node().Member == futago.MemberW {
+	if d, err := member.OpenShared(cfg.DataDir); err != nil || d.Node().Member == futago.MemberW {
 		return err
 	}
 	return retry(e.ctx, startTimeout, func() error {

@@ -19,7 +19,7 @@ import (
 )
 
 // recognise refuses arguments that do not describe the member in d. A flag that is left out matches any value.
-func (c *setupCmd) recognise(ctx context.Context, d *cluster.Dir, cfg config.Config) error {
+func (c *setupCmd) recognise(ctx context.Context, d *member.Dir, cfg config.Config) error {
 	n := d.Node()
 	if err := n.Runnable(); err != nil {
 		return err
@@ -37,7 +37,7 @@ func (c *setupCmd) recognise(ctx context.Context, d *cluster.Dir, cfg config.Con
 }
 
 // clusterDifference says why the arguments name another cluster or member, or returns "".
-func (c *setupCmd) clusterDifference(ctx context.Context, d *cluster.Dir) (string, error) {
+func (c *setupCmd) clusterDifference(ctx context.Context, d *member.Dir) (string, error) {
 	n := d.Node()
 	switch {
 	case c.PairWith != "":
@@ -53,8 +53,8 @@ func (c *setupCmd) clusterDifference(ctx context.Context, d *cluster.Dir) (strin
 }
 
 // tokenDifference only reads the token, so it may be spent or expired.
-func tokenDifference(d *cluster.Dir, token string) (string, error) {
-	member, pin, err := cluster.JoinTarget(token)
+func tokenDifference(d *member.Dir, token string) (string, error) {
+	member, pin, err := member.JoinTarget(token)
 	switch {
 	case err != nil:
 		return "", err
@@ -67,7 +67,7 @@ func tokenDifference(d *cluster.Dir, token string) (string, error) {
 }
 
 // pairDifference contacts the first manager only if this member knows it by another address.
-func pairDifference(ctx context.Context, d *cluster.Dir, host string) (string, error) {
+func pairDifference(ctx context.Context, d *member.Dir, host string) (string, error) {
 	n := d.Node()
 	if n.Member != futago.MemberB {
 		return fmt.Sprintf("it is member %s", n.Member), nil
@@ -85,9 +85,9 @@ func pairDifference(ctx context.Context, d *cluster.Dir, host string) (string, e
 }
 
 // voteDifference compares the third vote, unless futago witness move has changed it since.
-func (c *setupCmd) voteDifference(d *cluster.Dir) (string, error) {
+func (c *setupCmd) voteDifference(d *member.Dir) (string, error) {
 	n := d.Node()
-	switch isMember := n.ThirdVote == cluster.ThirdVoteManager; {
+	switch isMember := n.ThirdVote == member.ThirdVoteManager; {
 	case isMember && c.Third, n.Generation > 0:
 		return "", nil
 	case isMember:
@@ -131,7 +131,7 @@ func (c *setupCmd) registerAddress() (string, error) {
 	return choice.Address(), nil
 }
 
-func (h *hostNetwork) hostDifference(n cluster.Node) string {
+func (h *hostNetwork) hostDifference(n member.Node) string {
 	name, _ := os.Hostname() // an unknown name differs
 	address := hostOf(n.Members[n.Member].Cluster)
 	wanted := cmp.Or(h.Address, h.Static.Addr())
@@ -178,7 +178,7 @@ func (c *setupCmd) settingDifference(cfg config.Config) string {
 
 // hasJoined reports whether an earlier run joined with this token's cluster and member, and then failed to start the service.
 func (c *setupCmd) hasJoined(cfg config.Config) bool {
-	d, err := cluster.OpenShared(cfg.DataDir)
+	d, err := member.OpenShared(cfg.DataDir)
 	if err != nil {
 		return false
 	}

@@ -26,7 +26,7 @@ type setupResult struct {
 
 // announce prints where to sign in, and keeps that on the image's login screen.
 func (c *setupCmd) announce(e *env, cfg config.Config) error {
-	d, err := cluster.OpenShared(cfg.DataDir)
+	d, err := member.OpenShared(cfg.DataDir)
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func (c *setupCmd) announce(e *env, cfg config.Config) error {
 		return nil
 	}
 	vote, _ := d.Keys().Open(n.Invitation) // a third member has none
-	awaitsSecond := n.Founder && !hasPeer(n) && c.seal == nil && n.ThirdVote == cluster.ThirdVoteRegister
+	awaitsSecond := n.Founder && !hasPeer(n) && c.seal == nil && n.ThirdVote == member.ThirdVoteRegister
 	if vote == single.Address {
 		fmt.Fprintln(e.out, "Futago runs on one host, with no redundancy.", secondManagerAdvice)
 	} else if awaitsSecond {

@@ -39,7 +39,7 @@ func (c *setupCmd) resume(e *env, cfg config.Config) error {
 	if err := c.checkFlags(); err != nil {
 		return err
 	}
-	d, err := cluster.OpenShared(cfg.DataDir)
+	d, err := member.OpenShared(cfg.DataDir)
 	if err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ func (c *setupCmd) resume(e *env, cfg config.Config) error {
 	return c.announce(e, cfg)
 }
 
-func hasPeer(n cluster.Node) bool { return n.Members[n.Member.Peer()].Cluster != "" }
+func hasPeer(n member.Node) bool { return n.Members[n.Member.Peer()].Cluster != "" }
 
 // refuseMember is the answer to the dialogue and to setup witness.
 func (c *setupCmd) refuseMember(e *env) error {
@@ -88,7 +88,7 @@ func (c *setupCmd) refuseMember(e *env) error {
 }
 
 // awaitLeader proves that the cluster still accepts this member. One that was replaced finds no leader.
-func awaitLeader(e *env, n cluster.Node) error {
+func awaitLeader(e *env, n member.Node) error {
 	err := retry(e.ctx, rejoinTimeout, func() error {
 		if n.Member == futago.MemberW { // it has no API to ask
 			return system(e.ctx, "systemctl", "is-active", "futago")

@@ -104,7 +104,7 @@ func (*statusCmd) hostAlone(e *env, err error) error {
 
 // announced reports whether all that is missing is a manager in maintenance.
 func announced(st *futago.ClusterStatus) bool {
-	return st.Leader != "" && len(st.Findings) == 1 && len(st.Maintenance) == 1 && finding.First(st, finding.InMaintenance) != nil
+	return st.Leader != "" && len(st.Findings) == 1 && len(st.Maintenance) == 1 && clusterfact.First(st, clusterfact.InMaintenance) != nil
 }
 
 func (c *statusCmd) thirdVote(v futago.ThirdVoteStatus) string {

@@ -34,7 +34,7 @@ func TestTriggerExamples(t *testing.T) {
 		t.Fatalf("%d triggers, %v", len(list), err)
 	}
 	for _, x := range list {
-		ready, err := triggers.New(x, calendars)
+		ready, err := trigger.New(x, calendars)
 		if err != nil {
 			t.Errorf("%s: %v", x.Name, err)
 			continue

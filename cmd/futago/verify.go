@@ -33,7 +33,7 @@ type verified struct {
 // Run checks the identity, every entry of the log, every page of the database,
 // and digests every row.
 func (*verifyCmd) Run(e *env) error {
-	d, err := cluster.Open(e.global.Dir)
+	d, err := member.Open(e.global.Dir)
 	if err != nil {
 		return err
 	}

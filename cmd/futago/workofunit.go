@@ -87,7 +87,7 @@ func openSessionOf(e *env, cl *client.Client, name string) (string, error) {
 func operateWork(e *env, cl *client.Client, target string, op work.WorkOperation) (out work.WorkOutcome, _ error) {
 	err := order(context.WithoutCancel(e.ctx), cl, work.Path+"/"+url.PathEscape(target)+"/operate", op, &out)
 	var list []work.UnfinishedWork
-	if fact.Is(fact.InError(err), owed.Choose) && cl.Get(e.ctx, work.Path, url.Values{"unit": {target}}, &list) == nil {
+	if fact.Is(fact.InError(err), workfact.Choose) && cl.Get(e.ctx, work.Path, url.Values{"unit": {target}}, &list) == nil {
 		t := tabwriter.NewWriter(e.err, 0, 0, 2, ' ', 0)
 		printWork(t, work.Repairable(list))
 		_ = t.Flush() // the error names them too

@@ -13,7 +13,7 @@ import (
 
 // lagging is a standby that has an object only once it has caught up.
 type lagging struct {
-	subject.Objects
+	service.Objects
 	current bool
 }
 
@@ -25,7 +25,7 @@ func (l *lagging) CatchUp(context.Context) error {
 func TestStandbyCatchesUpBeforeNotFound(t *testing.T) {
 	standby := &lagging{}
 	c := &console{o: Options{
-		Services: subject.Services{Objects: standby},
+		Services: service.Services{Objects: standby},
 		Caller:   func(*http.Request) (Caller, error) { return Caller{Role: futago.RoleViewer}, nil },
 	}}
 	page := c.member(func(w http.ResponseWriter, _ *http.Request, _ Caller) error {

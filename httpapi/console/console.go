@@ -55,7 +55,7 @@ type Backend interface {
 	PlanJobs(ctx context.Context, s futago.JobStart, at time.Time) ([]futago.JobStep, error)
 
 	Agents(ctx context.Context) ([]futago.AgentStatus, error)
-	Repository(ctx context.Context) (*repository.Index, error)
+	Repository(ctx context.Context) (*node.Index, error)
 	Calendars(ctx context.Context) ([]futago.CalendarState, error)
 	CalendarMonth(ctx context.Context, name string, of futago.Date) ([]futago.CalendarDay, error)
 
@@ -82,11 +82,11 @@ type Caller struct {
 type Options struct {
 	Backend Backend
 	// Services have the same limits as Backend. Other programs leave them empty.
-	Services subject.Services
+	Services service.Services
 	// Role is the custom role that sets those limits, or nil.
 	Role customRole
 	// Actor is Changes for a form that calls Services.
-	Actor func(r *http.Request, key string) (subject.Actor, error)
+	Actor func(r *http.Request, key string) (service.Actor, error)
 	// SignIn checks a password and sets the session's cookie; SignOut removes it.
 	SignIn  func(w http.ResponseWriter, r *http.Request, name, password string) error
 	SignOut func(w http.ResponseWriter)
@@ -206,7 +206,7 @@ type page struct {
 
 	console *console
 	// nodes reads the repository, at most once.
-	nodes func() (*repository.Index, error)
+	nodes func() (*node.Index, error)
 	// situations is nil on a page that shows none.
 	situations *pageSituations
 }
@@ -331,7 +331,7 @@ func (c *console) show(w http.ResponseWriter, r *http.Request, name string, p pa
 // addReaders lets a page's templates read the nodes and the situations.
 func (c *console) addReaders(p *page, r *http.Request) {
 	ctx := r.Context()
-	p.nodes = sync.OnceValues(func() (*repository.Index, error) { return c.o.Backend.Repository(ctx) })
+	p.nodes = sync.OnceValues(func() (*node.Index, error) { return c.o.Backend.Repository(ctx) })
 	p.situations = c.situationsFor(r)
 }
 

@@ -71,7 +71,7 @@ func TestOnlyOwnTimesAreInThePagesZone(t *testing.T) {
 
 func TestProblemLeavesOutCommands(t *testing.T) {
 	const plugin = "CRITICAL; see futago status"
-	failed := fact.All(fact.Sentence("job load failed"), fact.All(owed.Subject.New("2027-03-01"), owed.Owed.New("load"), owed.Continue.New("w1")), jobfact.See.New("s1"))
+	failed := fact.All(fact.Sentence("job load failed"), fact.All(workfact.Subject.New("2027-03-01"), workfact.Owed.New("load"), workfact.Continue.New("w1")), jobfact.See.New("s1"))
 	for _, c := range []struct {
 		f                   *futago.Fact
 		heading, background string

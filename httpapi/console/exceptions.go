@@ -84,7 +84,7 @@ func (b *alertBody) Actions() itemActions {
 	return actions
 }
 
-func (c *console) exceptionsOf(ctx context.Context, nodes *repository.Index, node futago.FacilityID) ([]monitoring.Exception, error) {
+func (c *console) exceptionsOf(ctx context.Context, nodes *node.Index, node futago.FacilityID) ([]monitoring.Exception, error) {
 	monitors, err := storedObjects(ctx, c.o.Services.Objects, monitoring.Monitors)
 	list := []monitoring.Exception{}
 	for i := range monitors {

@@ -178,7 +178,7 @@ func (g *graphs) arrange(all []samples.Series) (shown []samples.Series, lines []
 }
 
 // describe adds what the monitor's definition says, if it still exists.
-func (ch *chart) describe(ctx context.Context, reader subject.Objects, nodes *repository.Index, node futago.FacilityID) {
+func (ch *chart) describe(ctx context.Context, reader service.Objects, nodes *node.Index, node futago.FacilityID) {
 	var m monitoring.Monitor
 	if o, err := reader.GetObject(ctx, monitoring.Monitors, ch.Monitor); err != nil || json.Unmarshal(o.Value, &m) != nil {
 		return

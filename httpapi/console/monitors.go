@@ -98,7 +98,7 @@ type monitorBody struct {
 }
 
 // readResults returns what it has read, also with an error.
-func (b *monitorBody) readResults(ctx context.Context, reader subject.Monitors) (rows []resultRow, _ error) {
+func (b *monitorBody) readResults(ctx context.Context, reader service.Monitors) (rows []resultRow, _ error) {
 	for q := (monitoring.Query{Monitor: b.Name, Limit: maxResultRows}); len(rows) < maxResultRows; {
 		page, err := reader.MonitorStatus(ctx, q)
 		for _, s := range page.Statuses {

@@ -43,7 +43,7 @@ type gridCell struct {
 
 // gridScopes returns the top-level scopes, those that most likely describe the site first:
 // with scopes below them, with a name, and with more nodes.
-func gridScopes(x *repository.Index) []*scopeRow {
+func gridScopes(x *node.Index) []*scopeRow {
 	top, _ := scopesOf(x, "")
 	slices.SortStableFunc(top, func(a, b *scopeRow) int {
 		return cmp.Or(min(len(b.Scopes), 1)-min(len(a.Scopes), 1), min(len(b.Name), 1)-min(len(a.Name), 1), b.Count-a.Count)
@@ -51,7 +51,7 @@ func gridScopes(x *repository.Index) []*scopeRow {
 	return top
 }
 
-func newNodeGrid(x *repository.Index, open alertList) nodeGrid {
+func newNodeGrid(x *node.Index, open alertList) nodeGrid {
 	handled := map[string]bool{}
 	for _, a := range open.rows {
 		others, seen := handled[a.Node]
@@ -96,11 +96,11 @@ func newNodeGrid(x *repository.Index, open alertList) nodeGrid {
 	return g
 }
 
-func alertsByScope(x *repository.Index, rows []*alertRow) map[futago.FacilityID]stateCounts {
+func alertsByScope(x *node.Index, rows []*alertRow) map[futago.FacilityID]stateCounts {
 	counts := map[futago.FacilityID]stateCounts{}
 	for _, a := range rows {
 		for _, scope := range x.ScopesOf(futago.FacilityID(a.Node)) {
-			if repository.BuiltIn(scope) {
+			if node.BuiltIn(scope) {
 				continue
 			}
 			if counts[scope] == nil {

@@ -35,7 +35,7 @@ type nodesBody struct {
 }
 
 // Stored reports whether the chosen scope can be edited.
-func (b *nodesBody) Stored() bool { return !repository.BuiltIn(b.Scope.ID) }
+func (b *nodesBody) Stored() bool { return !node.BuiltIn(b.Scope.ID) }
 
 // nodeRow is a node in a list.
 type nodeRow struct {
@@ -47,7 +47,7 @@ type nodeRow struct {
 	// Worst is its most urgent open alert, or nil.
 	Worst *alertRow
 
-	nodes *repository.Index
+	nodes *node.Index
 }
 
 // URL is empty unless the node is a web site.
@@ -163,7 +163,7 @@ func (c *console) nodesPage(w http.ResponseWriter, r *http.Request, who Caller) 
 }
 
 // nodeRows also sets the states of the body's scopes. After an error the rows lack what could not be read.
-func (c *console) nodeRows(r *http.Request, x *repository.Index, b *nodesBody) (rows []*nodeRow, _ error) {
+func (c *console) nodeRows(r *http.Request, x *node.Index, b *nodesBody) (rows []*nodeRow, _ error) {
 	summary, connected := c.summary.start(r.Context()), c.agents.start(r.Context())
 	open, noAlerts := c.allOpenAlerts(r)
 	if errors.Is(noAlerts, errNoAlerts) {

@@ -32,11 +32,11 @@ type scopeRow struct {
 }
 
 // scopesOf makes the tree of scopes, and that of the built-in ones.
-func scopesOf(x *repository.Index, chosen futago.FacilityID) (own, builtIn []*scopeRow) {
+func scopesOf(x *node.Index, chosen futago.FacilityID) (own, builtIn []*scopeRow) {
 	rows := map[futago.FacilityID]*scopeRow{}
 	all := x.Scopes()
 	for _, s := range all {
-		rows[s.ID] = &scopeRow{Scope: s, Count: len(x.Nodes(s.ID)), Chosen: s.ID == chosen, BuiltIn: repository.BuiltIn(s.ID)}
+		rows[s.ID] = &scopeRow{Scope: s, Count: len(x.Nodes(s.ID)), Chosen: s.ID == chosen, BuiltIn: node.BuiltIn(s.ID)}
 	}
 	for _, s := range byName(all, func(s futago.Scope) futago.FacilityID { return s.ID }) {
 		row := rows[s.ID]
@@ -174,7 +174,7 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 		b.Status = situation.NodeState(b.Status, b.Monitors.Worst())
 		b.Alerts = c.withLatestOfFirst(r.Context(), b.Alerts, briefRows)
 	}
-	b.Scopes = slices.DeleteFunc(slices.Clone(x.ScopesOf(id)), repository.BuiltIn)
+	b.Scopes = slices.DeleteFunc(slices.Clone(x.ScopesOf(id)), node.BuiltIn)
 	if agents, err := c.agents.get(r.Context()); err != nil {
 		b.NoAgents = asError(err)
 	} else {

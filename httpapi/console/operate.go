@@ -31,7 +31,7 @@ type choice struct {
 // Choices returns what can be done to a job now. The engine has the last word: it knows more
 // of the jobs that come after an ended one.
 func (r *jobRow) Choices() (list []choice) {
-	verbs := jobs.Verbs(r.State)
+	verbs := engine.Verbs(r.State)
 	if r.NextTurn {
 		verbs = append(verbs, futago.JobVerbHold, futago.JobVerbRelease, futago.JobVerbSkip)
 	}

@@ -15,7 +15,7 @@ import (
 
 // stage plays a session of jobs, and keeps its parts as the store does.
 type stage struct {
-	e     *jobs.Engine
+	e     *engine.Engine
 	now   time.Time
 	start futago.JobSession
 	jobs  map[futago.JobID]futago.SessionJob
@@ -23,7 +23,7 @@ type stage struct {
 	open  []string // runs that have not ended
 }
 
-// Nodes implements [jobs.World].
+// Nodes implements [engine.World].
 func (*stage) Nodes(id futago.FacilityID) []*futago.Node {
 	if id == "pair" {
 		return []*futago.Node{{ID: "n1"}, {ID: "n2"}}
@@ -31,13 +31,13 @@ func (*stage) Nodes(id futago.FacilityID) []*futago.Node {
 	return []*futago.Node{{ID: id}}
 }
 
-// Operates implements [jobs.World].
+// Operates implements [engine.World].
 func (*stage) Operates(string, time.Time) bool { return true }
 
-// Places implements [jobs.World].
+// Places implements [engine.World].
 func (*stage) Places(string) int { return 1 }
 
-// Ended implements [jobs.World].
+// Ended implements [engine.World].
 func (*stage) Ended(futago.JobID, futago.JobID, time.Time) []futago.SessionJob { return nil }
 
 // stagedUnit has a job of each sort that people treat differently.
@@ -59,10 +59,10 @@ func newStage(t *rapid.T) *stage {
 		jobs: map[futago.JobID]futago.SessionJob{}, runs: map[futago.JobID]map[futago.FacilityID]futago.SessionRun{},
 	}
 	var err error
-	if s.start, err = jobs.Prepare(futago.JobSession{ID: "s1", Unit: stagedUnit, StartedAt: s.now}, nil); err != nil {
+	if s.start, err = engine.Prepare(futago.JobSession{ID: "s1", Unit: stagedUnit, StartedAt: s.now}, nil); err != nil {
 		t.Fatal(err)
 	}
-	s.e, s.start.ClusterVersion = jobs.New(s), rapid.SampledFrom([]uint32{0, 3}).Draw(t, "version")
+	s.e, s.start.ClusterVersion = engine.New(s), rapid.SampledFrom([]uint32{0, 3}).Draw(t, "version")
 	out, refused := s.e.Start(s.now, s.start)
 	if refused != nil {
 		t.Fatal(refused)
@@ -71,7 +71,7 @@ func newStage(t *rapid.T) *stage {
 	return s
 }
 
-func (s *stage) keep(out jobs.Effects) {
+func (s *stage) keep(out engine.Effects) {
 	for _, k := range out.Cleared {
 		delete(s.runs, k.Job)
 	}
@@ -106,8 +106,8 @@ func (s *stage) parts() (list []futago.SessionJob, all []futago.SessionRun) {
 }
 
 // engine is one that has just loaded the session.
-func (s *stage) engine() *jobs.Engine {
-	e := jobs.New(s)
+func (s *stage) engine() *engine.Engine {
+	e := engine.New(s)
 	list, all := s.parts()
 	e.Load(s.start, list, all)
 	return e
@@ -116,7 +116,7 @@ func (s *stage) engine() *jobs.Engine {
 // rows are those of the page.
 func (s *stage) rows() (rows []*jobRow) {
 	list, all := s.parts()
-	tree := jobs.Tree(s.now, s.start, list, all)
+	tree := engine.Tree(s.now, s.start, list, all)
 	look(&tree, nil, &tally{}, func(j *jobRow) { rows = append(rows, j) })
 	return rows
 }

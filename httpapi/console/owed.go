@@ -28,14 +28,14 @@ type owedBody struct {
 type owedRow struct{ *work.UnfinishedWork }
 
 // Changed reports whether its file has changed in place, which a retry must be told to use.
-func (w owedRow) Changed() bool { return fact.Is(w.Obstacle, owed.Changed) }
+func (w owedRow) Changed() bool { return fact.Is(w.Obstacle, workfact.Changed) }
 
 // Gone reports whether its file has left its path, which a retry may have to be told to accept.
-func (w owedRow) Gone() bool { return fact.Is(w.Obstacle, owed.Gone) }
+func (w owedRow) Gone() bool { return fact.Is(w.Obstacle, workfact.Gone) }
 
 // Retriable reports whether it has a failure that a plain retry takes up.
 func (w owedRow) Retriable() bool {
-	return slices.Contains([]string{"failed", "missed", "running"}, w.State) && !fact.Is(w.Obstacle, owed.Replaced)
+	return slices.Contains([]string{"failed", "missed", "running"}, w.State) && !fact.Is(w.Obstacle, workfact.Replaced)
 }
 
 // HasUnknown reports whether a retry would leave out a job because it may have run.
@@ -61,7 +61,7 @@ func (w owedRow) Remaining() (list []remainder) {
 	}
 	for _, f := range statements {
 		r := remainder{Fact: f}
-		if fact.Is(f, owed.Owed) {
+		if fact.Is(f, workfact.Owed) {
 			r.Label, r.Jobs = "failed:", fact.Arg(f, "jobs")
 		}
 		list = append(list, r)

@@ -47,7 +47,7 @@ func placesIn(text string) (ids []futago.FacilityID) {
 }
 
 // nodesIn returns the nodes of several places, which must exist.
-func nodesIn(x *repository.Index, places []futago.FacilityID) (map[futago.FacilityID]bool, error) {
+func nodesIn(x *node.Index, places []futago.FacilityID) (map[futago.FacilityID]bool, error) {
 	nodes := map[futago.FacilityID]bool{}
 	for _, place := range places {
 		if _, scope := x.Scope(place); !scope && len(x.Nodes(place)) == 0 {

@@ -16,8 +16,8 @@ import (
 
 // inControls are the parts of a job alert's message that the console shows as buttons or in its table of work.
 var inControls = []*fact.Kind{
-	jobfact.See, owed.Owed, owed.NotRun, owed.Continue, owed.ContinueAll, owed.Decide, owed.DecideAll,
-	owed.Verify, owed.Check, owed.Warned, owed.AcceptOrWaive,
+	jobfact.See, workfact.Owed, workfact.NotRun, workfact.Continue, workfact.ContinueAll, workfact.Decide, workfact.DecideAll,
+	workfact.Verify, workfact.Check, workfact.Warned, workfact.AcceptOrWaive,
 }
 
 // dropControls removes those from the parts of a fact.

@@ -130,9 +130,9 @@ func requireOperator(who Caller) error {
 }
 
 // actor admits the sender of a form that calls a service.
-func (c *console) actor(r *http.Request) (subject.Actor, error) {
+func (c *console) actor(r *http.Request) (service.Actor, error) {
 	if c.o.Actor == nil {
-		return subject.Actor{}, rest.ErrUnsupported
+		return service.Actor{}, rest.ErrUnsupported
 	}
 	return c.o.Actor(r, r.PostForm.Get("key"))
 }

@@ -17,11 +17,11 @@ import (
 )
 
 // storedObjects decodes the objects of a kind that the role sees.
-func storedObjects[T any](ctx context.Context, objects subject.Objects, kind *resource.Declaration[T]) ([]T, error) {
+func storedObjects[T any](ctx context.Context, objects service.Objects, kind *resource.Declaration[T]) ([]T, error) {
 	if objects == nil {
 		return nil, futago.Errorf(futago.CodeNotFound, "this server has no %s", kind.Plural)
 	}
-	return subject.All(ctx, objects, kind)
+	return service.All(ctx, objects, kind)
 }
 
 // silenceReasons returns the comments of the silences that the role sees, by name.

@@ -47,7 +47,9 @@ func (c card) Word() string {
 }
 
 // Single reports whether the cluster was set up on one host, which is a normal way to run.
-func (s statusBody) Single() bool { return finding.First(&s.ClusterStatus, finding.SingleHost) != nil }
+func (s statusBody) Single() bool {
+	return clusterfact.First(&s.ClusterStatus, clusterfact.SingleHost) != nil
+}
 
 // Badge is the redundancy for people.
 func (s statusBody) Badge() string {
@@ -129,8 +131,8 @@ func (c *console) statusOf(r *http.Request) statusBody {
 
 // Found returns the findings as facts. That of a single host has its own place on the page.
 func (b statusBody) Found() []*futago.Fact {
-	return slices.DeleteFunc(slices.Clone(finding.Of(&b.ClusterStatus)), func(f *futago.Fact) bool { return fact.Is(f, finding.SingleHost) })
+	return slices.DeleteFunc(slices.Clone(clusterfact.Of(&b.ClusterStatus)), func(f *futago.Fact) bool { return fact.Is(f, clusterfact.SingleHost) })
 }
 
 // Advised returns the advice as facts.
-func (b statusBody) Advised() []*futago.Fact { return finding.AdviceOf(&b.ClusterStatus) }
+func (b statusBody) Advised() []*futago.Fact { return clusterfact.AdviceOf(&b.ClusterStatus) }

@@ -93,5 +93,5 @@ func (c *console) gap(r *http.Request, empty bool) *futago.Fact {
 		return nil
 	}
 	from, to, _ := parsePeriod(typed(r.URL.Query().Get("from")), typed(r.URL.Query().Get("to")), c.localNow(r)) // the page reports the error
-	return subject.Gap(r.Context(), c.o.Services.Objects, history, subject.Search{From: from, To: to, Empty: empty})
+	return service.Gap(r.Context(), c.o.Services.Objects, history, service.Search{From: from, To: to, Empty: empty})
 }

@@ -14,7 +14,7 @@ import (
 type topology struct{ Parents, Behind []futago.FacilityID }
 
 // topologyOf leaves out the dependencies by which a node's alerts wait for its own ping.
-func (c *console) topologyOf(ctx context.Context, x *repository.Index, id futago.FacilityID) (t topology) {
+func (c *console) topologyOf(ctx context.Context, x *node.Index, id futago.FacilityID) (t topology) {
 	if !c.reads("dependencies") {
 		return t
 	}

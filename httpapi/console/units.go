@@ -170,7 +170,7 @@ func (c *console) startDay(ctx context.Context, w http.ResponseWriter, r *http.R
 		}
 		if out.Days[0].Repeats {
 			w.Header().Set(confirmHeader, "required")
-			return "", owed.RepeatsDay.Error(futago.CodeConflict, req.Day)
+			return "", workfact.RepeatsDay.Error(futago.CodeConflict, req.Day)
 		}
 	}
 	out, err := c.o.Services.Jobs.StartDays(ctx, by, req)

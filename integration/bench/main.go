@@ -93,7 +93,7 @@ func runMember(ctx context.Context, file, addr string) error {
 		return err
 	}
 	log := slog.New(slog.NewTextHandler(os.Stderr, nil))
-	end, err := control.Inherited()
+	end, err := controllerlink.Inherited()
 	if err != nil {
 		return err
 	}

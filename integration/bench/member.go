@@ -29,8 +29,8 @@ import (
 
 // member is a Raft member inside this program, without the receivers and the
 // API around it: what a proposal costs by itself.
-type member struct {
-	dir     *cluster.Dir
+type benchMember struct {
+	dir     *member.Dir
 	link    *link.Link
 	store   *store.Store
 	machine *machine.Machine
@@ -39,15 +39,15 @@ type member struct {
 }
 
 // openMember starts the member of a data directory.
-func openMember(ctx context.Context, path string, openLog func(string) (raftfsm.LogStore, error)) (_ *member, err error) {
-	m := &member{}
+func openMember(ctx context.Context, path string, openLog func(string) (raftfsm.LogStore, error)) (_ *benchMember, err error) {
+	m := &benchMember{}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, m.close())
 		}
 	}()
 	log := slog.New(slog.DiscardHandler)
-	if m.dir, err = cluster.Open(path); err != nil {
+	if m.dir, err = member.Open(path); err != nil {
 		return nil, err
 	}
 	id := m.dir.Node()
@@ -78,7 +78,7 @@ func openMember(ctx context.Context, path string, openLog func(string) (raftfsm.
 	return m, err
 }
 
-func (m *member) close() error {
+func (m *benchMember) close() error {
 	var errs []error
 	if m.node != nil {
 		errs = append(errs, m.node.Close())
@@ -104,7 +104,7 @@ func closer(there bool, c io.Closer) io.Closer {
 // pair is two members inside this program, with a witness process beside it.
 type pair struct {
 	witness *process
-	members []*member
+	members []*benchMember
 }
 
 // newPair makes a cluster of two members in an empty directory. They were
@@ -157,11 +157,11 @@ func newPair(ctx context.Context, o *options, root string, openLog func(string) 
 
 // found makes both data directories and the register's first record.
 func (p *pair) found(ctx context.Context, root, inv string) error {
-	addr := func(i int) cluster.Addresses {
-		return cluster.Addresses{Cluster: fmt.Sprintf("127.0.0.%d:17701", 21+i), API: fmt.Sprintf("127.0.0.%d:17700", 21+i)}
+	addr := func(i int) member.Addresses {
+		return member.Addresses{Cluster: fmt.Sprintf("127.0.0.%d:17701", 21+i), API: fmt.Sprintf("127.0.0.%d:17700", 21+i)}
 	}
-	a, err := cluster.Init(cluster.InitOptions{
-		Dir: filepath.Join(root, "a"), ClusterName: "bench", ThirdVote: cluster.ThirdVoteRegister, Invitation: inv, Addresses: addr(0), Now: time.Now(),
+	a, err := member.Init(member.InitOptions{
+		Dir: filepath.Join(root, "a"), ClusterName: "bench", ThirdVote: member.ThirdVoteRegister, Invitation: inv, Addresses: addr(0), Now: time.Now(),
 	})
 	if err != nil {
 		return err
@@ -186,7 +186,7 @@ func (p *pair) found(ctx context.Context, root, inv string) error {
 	if err != nil {
 		return err
 	}
-	adm := cluster.NewAdmission(a, time.Now, nil)
+	adm := member.NewAdmission(a, time.Now, nil)
 	srv := httptest.NewUnstartedServer(adm)
 	srv.TLS = a.Keys().ServerTLS()
 	if err := srv.Listener.Close(); err != nil {
@@ -201,14 +201,14 @@ func (p *pair) found(ctx context.Context, root, inv string) error {
 	if err != nil {
 		return err
 	}
-	b, err := cluster.Join(ctx, cluster.JoinOptions{Dir: filepath.Join(root, "b"), Token: token, Addresses: addr(1), Now: time.Now()})
+	b, err := member.Join(ctx, member.JoinOptions{Dir: filepath.Join(root, "b"), Token: token, Addresses: addr(1), Now: time.Now()})
 	if err != nil {
 		return err
 	}
 	return b.Close()
 }
 
-func (p *pair) leader() *member {
+func (p *pair) leader() *benchMember {
 	for _, m := range p.members {
 		if m.node.Acting() {
 			return m

@@ -84,7 +84,7 @@ func (l *load) measure() (c cost) {
 		g.Monitors = append(g.Monitors, d)
 	}
 	before := used()
-	m, err := watch.New(watch.Options{Group: g, PID: func(string) (int, bool) { return os.Getpid(), true }})
+	m, err := monitor.New(monitor.Options{Group: g, PID: func(string) (int, bool) { return os.Getpid(), true }})
 	if err != nil {
 		c.Detail = err.Error()
 		return c
@@ -124,7 +124,7 @@ func (l *load) measure() (c cost) {
 	return c
 }
 
-func count(m *watch.Monitors, is func(futago.CheckStatus) bool) (n int) {
+func count(m *monitor.Monitors, is func(futago.CheckStatus) bool) (n int) {
 	for _, s := range m.Statuses() {
 		if is(s) {
 			n++

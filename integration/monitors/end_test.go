@@ -55,7 +55,7 @@ func TestEnd(t *testing.T) {
 	var all sync.WaitGroup // a count for each process that is not heard of yet
 	all.Add(*kills)
 	well := make(chan struct{}, *kills)
-	m, err := watch.New(watch.Options{Group: g, Changed: func(s futago.CheckStatus) {
+	m, err := monitor.New(monitor.Options{Group: g, Changed: func(s futago.CheckStatus) {
 		now := time.Now()
 		if s.State == futago.CheckOK {
 			well <- struct{}{}

@@ -239,7 +239,7 @@ func (e *Entry) truncate() {
 }
 
 // ImportChange lists the fields of a node or scope that differ.
-func ImportChange(d repository.Difference) Change {
+func ImportChange(d node.Difference) Change {
 	c := Change{Object: "nodes/" + string(d.ID)}
 	if d.Scope {
 		c.Object = "scopes/" + string(d.ID)
@@ -248,10 +248,10 @@ func ImportChange(d repository.Difference) Change {
 	for _, f := range d.Fields {
 		before[f.Field], after[f.Field] = f.Old, f.New
 	}
-	if d.Effect != repository.Added {
+	if d.Effect != node.Added {
 		c.Before, _ = json.Marshal(before) // strings always encode
 	}
-	if d.Effect != repository.Removed {
+	if d.Effect != node.Removed {
 		c.After, _ = json.Marshal(after)
 	}
 	return c

@@ -51,7 +51,7 @@ func (r *Role) SeesCluster() bool {
 // Reach is a role together with the current nodes and job units.
 type Reach struct {
 	*Role
-	Index *repository.Index
+	Index *node.Index
 	// Unit returns a stored job unit, or CodeNotFound.
 	Unit func(futago.JobID) (futago.JobUnit, error)
 	// MonitorOn returns the node or scope of a stored monitor and the relay of its command, or CodeNotFound.
@@ -102,7 +102,7 @@ func (r Reach) Narrow(ids []futago.FacilityID) (covered []futago.FacilityID) {
 }
 
 // Visible returns an index of only the nodes and scopes that the role covers.
-func (r Reach) Visible() *repository.Index {
+func (r Reach) Visible() *node.Index {
 	if r.Scopes == nil {
 		return r.Index
 	}
@@ -114,7 +114,7 @@ func (r Reach) Visible() *repository.Index {
 			all.Scopes[i].Parent = ""
 		}
 	}
-	return repository.Of(all)
+	return node.Of(all)
 }
 
 // Filter returns a new list, which is never nil.

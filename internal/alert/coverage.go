@@ -36,7 +36,7 @@ func (s *Silence) InEffect(now time.Time, operates func(calendar string) bool) b
 }
 
 // Coverage says how many of the possible alerts a silence would withhold while it is in effect.
-func (s *Silence) Coverage(nodes *repository.Index, of Possible) Coverage {
+func (s *Silence) Coverage(nodes *node.Index, of Possible) Coverage {
 	most := CoversAll
 	if one := s.Subject; one != nil {
 		named := of.Names == nil || slices.Contains(of.Names, one.Name)
@@ -61,7 +61,7 @@ func coverageIf(all bool) Coverage {
 }
 
 // selectedBy is [policy.selectsView] for alerts of which only some fields are known.
-func (of Possible) selectedBy(nodes *repository.Index, s *Selector) Coverage {
+func (of Possible) selectedBy(nodes *node.Index, s *Selector) Coverage {
 	c := min(of.onNode(nodes, s), of.named(s.Alerts), of.keyed(s.Keys), of.inUnits(s.Units), of.labelled(s.Labels), ofPriorities(s.Priorities))
 	for i := range s.Except {
 		c = min(c, CoversAll-of.selectedBy(nodes, s.Except[i].selector()))
@@ -69,7 +69,7 @@ func (of Possible) selectedBy(nodes *repository.Index, s *Selector) Coverage {
 	return c
 }
 
-func (of Possible) onNode(nodes *repository.Index, s *Selector) Coverage {
+func (of Possible) onNode(nodes *node.Index, s *Selector) Coverage {
 	p := policy{Config: &Config{Nodes: nodes}}
 	named := func(id futago.FacilityID) bool { return slices.Contains(s.On, id) }
 	within := len(s.On) == 0 || of.Node != "" && (named(of.Node) || slices.ContainsFunc(nodes.ScopesOf(of.Node), named))

@@ -11,7 +11,7 @@ import (
 // PingEverywhere gives each node the one check ping.
 type PingEverywhere struct{}
 
-func (PingEverywhere) Of(*repository.Index, futago.FacilityID) []Check {
+func (PingEverywhere) Of(*node.Index, futago.FacilityID) []Check {
 	return []Check{{Name: "ping", Ping: true, Contacts: true}}
 }
 
@@ -21,6 +21,6 @@ func (s *State) SetLimit(limit, reserve int64) {
 }
 
 // List is [ArchiveIndex.List] without an index from earlier calls.
-func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
+func List(ctx context.Context, r record.Reader, nodes *node.Index, q Query, evidence Evidence) (Page, error) {
 	return new(ArchiveIndex).List(ctx, r, nodes, q, evidence)
 }

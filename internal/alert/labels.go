@@ -72,7 +72,7 @@ func textSize(s string) (size int) {
 
 // nodeLabels returns the labels of an alert that has none of its own: its name, node and priority,
 // its node's variables, and more.
-func nodeLabels(nodes *repository.Index, s Subject, p Priority, more map[string]string) map[string]string {
+func nodeLabels(nodes *node.Index, s Subject, p Priority, more map[string]string) map[string]string {
 	labels := variableLabels(nodes, s.Node)
 	maps.Copy(labels, more)
 	labels[LabelName], labels[LabelNode], labels[LabelSeverity] = s.Name, s.Node, string(p)
@@ -80,7 +80,7 @@ func nodeLabels(nodes *repository.Index, s Subject, p Priority, more map[string]
 }
 
 // variableLabels returns a node's variables. Labels leave the site in messages, so credentials are left out.
-func variableLabels(nodes *repository.Index, id string) map[string]string {
+func variableLabels(nodes *node.Index, id string) map[string]string {
 	labels := map[string]string{}
 	node, _ := nodes.Node(futago.FacilityID(id))
 	for name, value := range node.Variables {
@@ -122,7 +122,7 @@ func (a *Alert) HideLabels() {
 
 // AllLabels returns the alert's labels from Prometheus, or else those that its node gives it.
 // Callers must not change them.
-func (a *Alert) AllLabels(nodes *repository.Index) map[string]string {
+func (a *Alert) AllLabels(nodes *node.Index) map[string]string {
 	if a.Labels != nil {
 		return a.Labels
 	}
@@ -130,7 +130,7 @@ func (a *Alert) AllLabels(nodes *repository.Index) map[string]string {
 }
 
 // AllLabels is [Alert.AllLabels] for a notice. An end has the severity that its channel last heard.
-func (n Notice) AllLabels(nodes *repository.Index) map[string]string {
+func (n Notice) AllLabels(nodes *node.Index) map[string]string {
 	switch {
 	case n.Labels != nil:
 		return n.Labels

@@ -91,7 +91,7 @@ silences: [{name: s, labels: {quiet: "y*"}, until: "2030-01-01T00:00:00Z"}]`)
 func TestLabelsOfANodesAlert(t *testing.T) {
 	w := newWorld(t, `routes: [{name: r, channels: db, group_wait: 0s, labels: {team: "db-*", severity: critical, alertname: ping, node: b}}]`)
 	w.play("a=critical b=warning; b=critical > db:b=critical", true)
-	nodes := repository.New([]futago.Node{{ID: "n", Variables: map[string]string{"rack": "7", "db_password": "p", "dsn": "postgres://u:secret-word@db/x"}}}, nil)
+	nodes := node.New([]futago.Node{{ID: "n", Variables: map[string]string{"rack": "7", "db_password": "p", "dsn": "postgres://u:secret-word@db/x"}}}, nil)
 	end := alert.Notice{Subject: alert.Subject{Name: "ping", Node: "n"}, Priority: alert.OK, Previous: alert.Warning}
 	if got := end.AllLabels(nodes); !maps.Equal(got, map[string]string{"alertname": "ping", "node": "n", "rack": "7", "severity": "warning"}) {
 		t.Error(got)

@@ -63,7 +63,7 @@ func TestPagesHaveWhatTheQuerySelects(t *testing.T) {
 	slices.SortFunc(all, func(a, b alert.Alert) int {
 		return cmp.Or(b.Priority.Rank()-a.Priority.Rank(), cmp.Compare(b.ID, a.ID))
 	})
-	nodes := repository.New([]futago.Node{{ID: "a"}, {ID: "b"}}, nil)
+	nodes := node.New([]futago.Node{{ID: "a"}, {ID: "b"}}, nil)
 	for range 40 {
 		q := alert.Query{
 			Resolved: r.IntN(2) == 0, On: oneOf(r, "", "a"), Name: oneOf(r, "", "x"), Priority: oneOf(r, "", alert.Warning), Limit: 20 + r.IntN(50),
@@ -121,7 +121,7 @@ func TestReadersDecodeOnlyTheirAlerts(t *testing.T) {
 	if err := log.Write(t.Context(), b); err != nil {
 		t.Fatal(err)
 	}
-	page, err := alert.List(t.Context(), &log, repository.New(nil, nil), alert.Query{Limit: 4}, nil)
+	page, err := alert.List(t.Context(), &log, node.New(nil, nil), alert.Query{Limit: 4}, nil)
 	if err != nil || len(page.Alerts) != 4 {
 		t.Errorf("the list has %d alerts, want 4; error: %v", len(page.Alerts), err)
 	}
@@ -147,7 +147,7 @@ func TestResolvedPageReadsNoOlderAlerts(t *testing.T) {
 		t.Fatal(err)
 	}
 	for q, next := range map[alert.Query]uint64{{Resolved: true, Limit: 1}: 600, {Resolved: true, From: minute(0).AddDate(0, 2, 0)}: 0} {
-		page, err := alert.List(t.Context(), &log, repository.New(nil, nil), q, nil)
+		page, err := alert.List(t.Context(), &log, node.New(nil, nil), q, nil)
 		if err != nil || len(page.Alerts) != q.Limit || page.Next != next {
 			t.Errorf("%+v: got %+v, %v", q, page, err)
 		}
@@ -189,7 +189,7 @@ func TestArchiveIndexFollowsTheStore(t *testing.T) {
 		for range 2 { // the second list finds the revision unchanged
 			q := alert.Query{Resolved: true, Limit: oneOf(r, 1, 1, 100, 1000)}
 			var got []uint64
-			for _, a := range must(index.List(t.Context(), &log, repository.New(nil, nil), q, nil)).Alerts {
+			for _, a := range must(index.List(t.Context(), &log, node.New(nil, nil), q, nil)).Alerts {
 				got = append(got, a.ID)
 			}
 			want := archive[:min(q.Limit, len(archive))]
@@ -215,7 +215,7 @@ func TestRemovedNodeKeepsItsResolvedAlerts(t *testing.T) {
 	}
 	for q, want := range map[alert.Query]int{{On: "gone"}: 1, {On: "gone", From: minute(9)}: 0, {On: "typo"}: 0} {
 		q.Resolved = true
-		page, err := alert.List(t.Context(), &log, repository.New(nil, nil), q, nil)
+		page, err := alert.List(t.Context(), &log, node.New(nil, nil), q, nil)
 		if len(page.Alerts) != want || (err != nil) != (q.On == "typo") {
 			t.Errorf("%+v: got %+v, %v", q, page, err)
 		}
@@ -226,7 +226,7 @@ func TestListFollowsTheRevisionOfLiveAlerts(t *testing.T) {
 	var log recordtest.Memory
 	var revision uint64
 	index := alert.ArchiveIndex{LiveRevision: func() uint64 { return revision }}
-	nodes := repository.New([]futago.Node{{ID: "a"}, {ID: "b"}}, nil)
+	nodes := node.New([]futago.Node{{ID: "a"}, {ID: "b"}}, nil)
 	for _, step := range []struct {
 		node, other string
 		priority    alert.Priority
@@ -271,7 +271,7 @@ func TestListDecodesAnOpenAlertOnce(t *testing.T) {
 		}
 		step++
 	}
-	nodes := repository.New(nil, nil)
+	nodes := node.New(nil, nil)
 	expect := func(status string, wantReads int) {
 		t.Helper()
 		reads.live = 0
@@ -312,7 +312,7 @@ func TestListKeepsABoundedAmountOfAlerts(t *testing.T) {
 	var index alert.ArchiveIndex
 	for _, want := range []int{count, 9} {
 		reads.live = 0
-		page := must(index.List(t.Context(), &reads, repository.New(nil, nil), alert.Query{}, nil))
+		page := must(index.List(t.Context(), &reads, node.New(nil, nil), alert.Query{}, nil))
 		if len(page.Alerts) != count || reads.live != want {
 			t.Errorf("got %d alerts after %d reads, want %d reads", len(page.Alerts), reads.live, want)
 		}

@@ -22,12 +22,12 @@ func (s *Silence) Maintenance() *Silence {
 }
 
 // Covers reports whether a maintenance window selects a monitor on a node, at whatever time.
-func (s *Silence) Covers(nodes *repository.Index, node futago.FacilityID, monitor string) bool {
+func (s *Silence) Covers(nodes *node.Index, node futago.FacilityID, monitor string) bool {
 	return s.CoversTarget(nodes, node, "", monitor)
 }
 
 // CoversTarget is Covers for a node that a scrape on monitorNode lists.
-func (s *Silence) CoversTarget(nodes *repository.Index, node, monitorNode futago.FacilityID, monitor string) bool {
+func (s *Silence) CoversTarget(nodes *node.Index, node, monitorNode futago.FacilityID, monitor string) bool {
 	p := policy{Config: &Config{Nodes: nodes}, scopes: map[string][]futago.FacilityID{string(node): append([]futago.FacilityID{node}, nodes.ScopesOf(node)...)}}
 	subject := Subject{Source: FromMonitor, Name: monitor, Node: string(node)}
 	return p.selects(&s.Selector, &Alert{Subject: subject, Scrape: &Scrape{MonitorNode: monitorNode}})

@@ -15,7 +15,7 @@ type Config struct {
 	Silences     []Silence
 	Dependencies []Dependency
 	Calendars    map[string]*calendar.Calendar
-	Nodes        *repository.Index
+	Nodes        *node.Index
 	// Checks finds the monitors of a parent. Without it, only a dependency's own alerts take one for down.
 	Checks Checks
 	// Hosts are the nodes of pairs, which can be in maintenance.

@@ -57,7 +57,7 @@ func (p Protection) Describe(zone *time.Location) string {
 const calendarHorizon = 40 * 24 * time.Hour
 
 // Protections returns those of a stored alert.
-func Protections(ctx context.Context, r record.Reader, nodes *repository.Index, a *Alert, now time.Time) ([]Protection, error) {
+func Protections(ctx context.Context, r record.Reader, nodes *node.Index, a *Alert, now time.Time) ([]Protection, error) {
 	if !a.Open() {
 		return nil, nil
 	}

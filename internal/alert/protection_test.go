@@ -112,7 +112,7 @@ func TestAlertmanagerKeepsItsFirstLabels(t *testing.T) {
 	w.step("b#old=warning")
 	w.failover()
 	w.step("b#old=critical b#new=warning")
-	w.config.Nodes = repository.New([]futago.Node{{ID: "b", Variables: map[string]string{"team": "web"}}}, nil)
+	w.config.Nodes = node.New([]futago.Node{{ID: "b", Variables: map[string]string{"team": "web"}}}, nil)
 	w.failover()
 	w.step("2m")
 	w.step("b#old=ok b#new=ok b#next=warning")

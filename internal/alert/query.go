@@ -92,7 +92,7 @@ const maxScan = 50_000
 const defaultLimit = 100
 
 // List returns a page of alerts. A node counts as ok only if the evidence, which may be nil, says so.
-func (x *ArchiveIndex) List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
+func (x *ArchiveIndex) List(ctx context.Context, r record.Reader, nodes *node.Index, q Query, evidence Evidence) (Page, error) {
 	on := futago.FacilityID(q.On)
 	if !q.namesUnknown(nodes) {
 		return x.list(ctx, r, nodes, q, evidence)
@@ -115,13 +115,13 @@ func (x *ArchiveIndex) List(ctx context.Context, r record.Reader, nodes *reposit
 }
 
 // namesUnknown reports whether On is set, and is neither a node nor a scope now.
-func (q Query) namesUnknown(nodes *repository.Index) bool {
+func (q Query) namesUnknown(nodes *node.Index) bool {
 	_, node := nodes.Node(futago.FacilityID(q.On))
 	_, scope := nodes.Scope(futago.FacilityID(q.On))
 	return q.On != "" && !node && !scope
 }
 
-func (x *ArchiveIndex) list(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
+func (x *ArchiveIndex) list(ctx context.Context, r record.Reader, nodes *node.Index, q Query, evidence Evidence) (Page, error) {
 	filter, err := q.selector()
 	if err != nil {
 		return Page{}, err
@@ -165,7 +165,7 @@ func (q Query) selector() (s Selector, err error) {
 	return s, s.validate()
 }
 
-func nodeStatus(nodes *repository.Index, worst map[futago.FacilityID]Priority, evidence Evidence) map[futago.FacilityID]Priority {
+func nodeStatus(nodes *node.Index, worst map[futago.FacilityID]Priority, evidence Evidence) map[futago.FacilityID]Priority {
 	status := map[futago.FacilityID]Priority{}
 	for _, node := range nodes.Nodes(futago.ScopeAll) {
 		status[node] = cmp.Or(worst[node], evidence.status(node))
@@ -178,7 +178,7 @@ func scopeOrder(p Priority) int {
 	return slices.Index([]Priority{OK, NotMonitored, Unknown, Warning, Critical}, p)
 }
 
-func scopeStatus(nodes *repository.Index, status map[futago.FacilityID]Priority) (list []ScopeStatus) {
+func scopeStatus(nodes *node.Index, status map[futago.FacilityID]Priority) (list []ScopeStatus) {
 	for _, scope := range nodes.Scopes() {
 		s := ScopeStatus{scope.ID, OK, map[Priority]int{}}
 		for _, node := range nodes.Nodes(scope.ID) {

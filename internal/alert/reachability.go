@@ -21,7 +21,7 @@ type Check struct {
 
 // Checks finds the enabled checks of a node. It is immutable and comparable.
 type Checks interface {
-	Of(nodes *repository.Index, node futago.FacilityID) []Check
+	Of(nodes *node.Index, node futago.FacilityID) []Check
 }
 
 func (x *dependencies) useChecks(checks Checks) {

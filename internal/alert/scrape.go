@@ -64,7 +64,7 @@ func (s *State) labelScrape(a *Alert, t *Target) {
 }
 
 // scrapeLabels returns the labels of the alert's series, and the variables that only its monitor's node has.
-func (a *Alert) scrapeLabels(nodes *repository.Index) map[string]string {
+func (a *Alert) scrapeLabels(nodes *node.Index) map[string]string {
 	if a.Scrape == nil {
 		return nil
 	}

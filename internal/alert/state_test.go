@@ -44,7 +44,7 @@ func newWorld(t *testing.T, config string) *world {
 	w := &world{t: t, now: time.Date(2027, 1, 4, 8, 0, 0, 0, time.UTC), config: alert.Config{
 		Routes: c.Routes, Silences: c.Silences, Dependencies: c.Dependencies, Checks: alert.PingEverywhere{},
 		Calendars: must(calendar.Compile([]futago.Calendar{{Name: "nine", TimeZone: "UTC", Rules: []futago.CalendarRule{{Hours: []string{"09:00-10:00"}}}}})),
-		Nodes:     repository.New([]futago.Node{{ID: "a"}, {ID: "b", Variables: map[string]string{"team": "db-east"}}, {ID: "gw"}, {ID: "gw2"}}, []futago.Scope{{ID: "site", Nodes: []futago.FacilityID{"a", "gw"}}}),
+		Nodes:     node.New([]futago.Node{{ID: "a"}, {ID: "b", Variables: map[string]string{"team": "db-east"}}, {ID: "gw"}, {ID: "gw2"}}, []futago.Scope{{ID: "site", Nodes: []futago.FacilityID{"a", "gw"}}}),
 	}}
 	w.failover()
 	return w

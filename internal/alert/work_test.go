@@ -32,7 +32,7 @@ func outage(tb testing.TB, n int, c *Config) *State {
 		nodes = append(nodes, futago.Node{ID: nodeID(i)})
 		s.signal(workStart, down(i))
 	}
-	c.Nodes, c.Checks = repository.New(nodes, nil), PingEverywhere{}
+	c.Nodes, c.Checks = node.New(nodes, nil), PingEverywhere{}
 	sweep(s, c)
 	return s
 }

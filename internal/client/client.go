@@ -314,7 +314,7 @@ func problem(res *http.Response) error {
 			p.Detail, p.Action = prometheus.Error, "select fewer series, or use a shorter range or a longer step"
 		}
 	}
-	p.Fact = finding.OfProblem(p.Code, p.Detail, p.Fact)
+	p.Fact = clusterfact.OfProblem(p.Code, p.Detail, p.Fact)
 	return p
 }
 

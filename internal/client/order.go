@@ -73,5 +73,5 @@ func (c *Client) attempts(ctx context.Context) iter.Seq2[context.Context, string
 // starting reports whether a manager refused a request because it has not opened its data yet.
 func starting(err error) bool {
 	p, ok := errors.AsType[*problemError](err)
-	return ok && fact.Is(p.Fact, finding.Starting)
+	return ok && fact.Is(p.Fact, clusterfact.Starting)
 }

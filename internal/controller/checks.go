@@ -196,7 +196,7 @@ func (c *Controller) weigh() {
 	}
 	c.govern.Lock()
 	defer c.govern.Unlock()
-	d := c.governor.Decide(control.Now(), c.peerWell(ill))
+	d := c.governor.Decide(controllerlink.Now(), c.peerWell(ill))
 	if !d.Allowed() {
 		if d.Reason != c.refused {
 			c.refused = d.Reason
@@ -206,7 +206,7 @@ func (c *Controller) weigh() {
 	}
 	c.refused = ""
 	detail := fmt.Sprintf("check %s: %s", ill[0].Name, ill[0].Detail)
-	if err := c.manager.send(control.Message{HandOver: &control.HandOver{Cause: futago.CauseHealth, Detail: detail}}); err != nil {
+	if err := c.manager.send(controllerlink.Message{HandOver: &controllerlink.HandOver{Cause: futago.CauseHealth, Detail: detail}}); err != nil {
 		c.log.Warn("cannot ask the manager to transfer leadership", "err", err)
 	}
 }

@@ -39,20 +39,20 @@ var errNoManager = errors.New("the manager process is not running")
 type child struct {
 	backoff supervise.Backoff // for run alone
 
-	mu    sync.Mutex    // guards what follows
-	conn  *control.Conn // nil without a process
+	mu    sync.Mutex           // guards what follows
+	conn  *controllerlink.Conn // nil without a process
 	watch *supervise.Watch
 	// writing and applying see one write, or one change, that does not end.
 	writing, applying *supervise.Watch
-	beaten            control.Instant // when the last pulse came in; 0 before the first
-	led               control.Instant // the last heartbeat as leader, kept across restarts
-	pulse             control.Pulse
-	hungSince         control.Instant // of a process that was killed for that
-	killed            string          // why the controller killed it
-	drill             string          // who has ordered its end, to practise
-	hasLed            bool            // the current process
-	leaderExit        *supervise.Exit // of the last process, if it had led and no drill ended it
-	crashReport       time.Time       // the time of the crash report that existed at the last start
+	beaten            controllerlink.Instant // when the last pulse came in; 0 before the first
+	led               controllerlink.Instant // the last heartbeat as leader, kept across restarts
+	pulse             controllerlink.Pulse
+	hungSince         controllerlink.Instant // of a process that was killed for that
+	killed            string                 // why the controller killed it
+	drill             string                 // who has ordered its end, to practise
+	hasLed            bool                   // the current process
+	leaderExit        *supervise.Exit        // of the last process, if it had led and no drill ended it
+	crashReport       time.Time              // the time of the crash report that existed at the last start
 	status            futago.ProcessStatus
 
 	held    bool               // a process runs, or what it holds is not free yet
@@ -62,7 +62,7 @@ type child struct {
 }
 
 // send sends a message to the manager process.
-func (m *child) send(msg control.Message) error {
+func (m *child) send(msg controllerlink.Message) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.conn == nil {
@@ -72,22 +72,22 @@ func (m *child) send(msg control.Message) error {
 }
 
 // began notes a new process, of which one write to the disk may take as long as stall.
-func (m *child) began(pid int, conn *control.Conn, at time.Time, t config.Timers, stall time.Duration) {
+func (m *child) began(pid int, conn *controllerlink.Conn, at time.Time, t config.Timers, stall time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.conn, m.pulse, m.killed, m.drill, m.beaten = conn, control.Pulse{}, "", "", 0
+	m.conn, m.pulse, m.killed, m.drill, m.beaten = conn, controllerlink.Pulse{}, "", "", 0
 	interval := latePulse(t) / 2 // a watch counts at most two intervals for each check
 	m.watch = supervise.NewWatch(startLimit, interval)
 	m.writing, m.applying = supervise.NewWatch(stall, interval), supervise.NewWatch(stall, interval)
-	m.watch.Alive(control.Now()) // the others begin with the first pulse: until then nothing is known
+	m.watch.Alive(controllerlink.Now()) // the others begin with the first pulse: until then nothing is known
 	m.status.State, m.status.PID, m.status.StartedAt = futago.ProcessRunning, pid, at.UTC()
 }
 
 // beat takes in a pulse and reports whether it is the process's first.
-func (m *child) beat(p control.Pulse) (first bool) {
+func (m *child) beat(p controllerlink.Pulse) (first bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	now := control.Now()
+	now := controllerlink.Now()
 	first = m.beaten == 0
 	m.watch.Alive(now)
 	// What began before the last pulse is what went on then.
@@ -135,7 +135,7 @@ func (m *child) limit(hang time.Duration, other peerRole) time.Duration {
 // hangs judges whether the process hangs, and notes why it has to be killed. It is called
 // once in a pulse's interval; while this process stands still, nothing counts.
 func (m *child) hangs(hang time.Duration, other peerRole) bool {
-	now := control.Now()
+	now := controllerlink.Now()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.conn == nil || m.killed != "" {
@@ -163,7 +163,7 @@ const restartCost = runstate.Grace
 
 // slow reports whether a silent leader is only short of CPU time. Sparing it delays no
 // failover: Raft elects the standby, and the lease expires, regardless. The caller holds mu.
-func (m *child) slow(now control.Instant, hang time.Duration, other peerRole) bool {
+func (m *child) slow(now controllerlink.Instant, hang time.Duration, other peerRole) bool {
 	m.watch.SetLimit(restartCost * hang)
 	_, expired := m.watch.Hung(now)
 	return other != peerLeader && !expired && runstate.Runnable(m.status.PID)
@@ -171,11 +171,11 @@ func (m *child) slow(now control.Instant, hang time.Duration, other peerRole) bo
 
 // ending is how a process ended.
 type ending struct {
-	last     control.Pulse // before it
+	last     controllerlink.Pulse // before it
 	cause    futago.Cause
 	how      string
 	severity futago.Severity
-	fault    control.Instant // when it stopped working
+	fault    controllerlink.Instant // when it stopped working
 	drill    bool
 }
 
@@ -193,18 +193,18 @@ func (m *child) ended(e supervise.Exit) ending {
 	if m.hasLed && m.drill == "" {
 		m.leaderExit = &e
 	}
-	m.conn, m.pulse, m.hasLed = nil, control.Pulse{}, false
+	m.conn, m.pulse, m.hasLed = nil, controllerlink.Pulse{}, false
 	m.status.State, m.status.PID, m.status.LastExit, m.status.LastCause = futago.ProcessWaiting, 0, end.how, end.cause
 	m.status.LastDrill = end.drill
 	m.status.Restarts++
 	if m.led != 0 {
-		m.status.LastLedAt = time.Now().Add(-control.Now().Sub(m.led)).UTC()
+		m.status.LastLedAt = time.Now().Add(-controllerlink.Now().Sub(m.led)).UTC()
 	}
 	return end
 }
 
 // last returns the newest pulse; the zero one when there is no process.
-func (m *child) last() control.Pulse {
+func (m *child) last() controllerlink.Pulse {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.pulse
@@ -214,7 +214,7 @@ func (m *child) last() control.Pulse {
 func (m *child) runs(within time.Duration) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.pulse.Term > 0 && control.Now().Sub(m.beaten) < within
+	return m.pulse.Term > 0 && controllerlink.Now().Sub(m.beaten) < within
 }
 
 // runManager keeps a manager process running until ctx ends.
@@ -222,7 +222,7 @@ func (c *Controller) runManager(ctx context.Context) error {
 	m := &c.manager
 	m.backoff = supervise.DefaultBackoff()
 	for {
-		started := control.Now()
+		started := controllerlink.Now()
 		run, end := context.WithCancel(ctx)
 		if look := m.begins(end); look != nil {
 			end()
@@ -241,7 +241,7 @@ func (c *Controller) runManager(ctx context.Context) error {
 			return err
 		}
 		look := m.looks()
-		pause, err := m.backoff.Ended(started, control.Now())
+		pause, err := m.backoff.Ended(started, controllerlink.Now())
 		if err != nil {
 			c.giveUp(err)
 			if err := c.awaitPerson(ctx, look); err != nil || ctx.Err() != nil {
@@ -272,7 +272,7 @@ const stopLimit = 20 * time.Second
 
 // runOnce runs one manager process to its end.
 func (c *Controller) runOnce(ctx context.Context) error {
-	conn, end, err := control.Pair()
+	conn, end, err := controllerlink.Pair()
 	if err != nil {
 		return err
 	}
@@ -326,7 +326,7 @@ func (c *Controller) await(ctx context.Context, p Process, late *time.Timer) {
 // supervise sends the manager process a heartbeat, and kills it if it hangs.
 func (c *Controller) supervise(p Process) {
 	// One that does not read hangs, and is found out below.
-	_ = c.manager.send(control.Message{Beat: true})
+	_ = c.manager.send(controllerlink.Message{Beat: true})
 	if c.manager.hangs(c.timers.Hang, c.roleOfPeer()) {
 		if err := p.Kill(); err != nil {
 			c.log.Error("the manager process hangs and cannot be killed", "err", err)
@@ -365,7 +365,7 @@ func (c *Controller) buried(ctx context.Context, e supervise.Exit) {
 	}
 	if other := c.peer.Load(); other != nil {
 		o := peer.Obituary{
-			Member: c.node.Member, Term: end.last.Term, Led: end.last.Leader == c.node.Member, Cause: end.cause, Detail: end.how, Drill: end.drill, Ago: control.Now().Sub(end.fault),
+			Member: c.node.Member, Term: end.last.Term, Led: end.last.Leader == c.node.Member, Cause: end.cause, Detail: end.how, Drill: end.drill, Ago: controllerlink.Now().Sub(end.fault),
 			Instance: end.last.Instance,
 		}
 		if err := other.Tell(ctx, o); err != nil {
@@ -376,7 +376,7 @@ func (c *Controller) buried(ctx context.Context, e supervise.Exit) {
 }
 
 // listenTo takes in what a manager process says until its link ends.
-func (c *Controller) listenTo(ctx context.Context, p Process, conn *control.Conn, late *time.Timer) {
+func (c *Controller) listenTo(ctx context.Context, p Process, conn *controllerlink.Conn, late *time.Timer) {
 	for {
 		m, err := conn.Receive()
 		if err != nil {
@@ -417,16 +417,16 @@ func (c *Controller) listenTo(ctx context.Context, p Process, conn *control.Conn
 	}
 }
 
-func (c *Controller) reply(conn *control.Conn, id uint64) {
+func (c *Controller) reply(conn *controllerlink.Conn, id uint64) {
 	a := c.answer()
 	a.ID = id
-	if err := conn.Send(control.Message{Answer: &a}); err != nil {
+	if err := conn.Send(controllerlink.Message{Answer: &a}); err != nil {
 		c.log.Warn("cannot send this host's status to the manager", "err", err)
 	}
 }
 
 // answer is the status of this host.
-func (c *Controller) answer() (a control.Answer) {
+func (c *Controller) answer() (a controllerlink.Answer) {
 	c.manager.mu.Lock()
 	a.Host = futago.HostStatus{StartedAt: c.begun, Process: c.manager.status, LastReset: c.lastReset}
 	c.manager.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 // A write that does not end kills the manager; one that went on while the controller
 // itself stood still does not, however old it is.
 func TestChild_Hangs(t *testing.T) {
-	conn, end, err := control.Pair()
+	conn, end, err := controllerlink.Pair()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -21,9 +21,9 @@ func TestChild_Hangs(t *testing.T) {
 	defer conn.Close()
 	timers := config.Timing{Profile: config.VM}.Timers()
 	const stall = 300 * time.Millisecond
-	for name, at := range map[string]func(*control.Pulse, control.Instant){
-		"a log write":            func(p *control.Pulse, i control.Instant) { p.Writing = i },
-		"a database transaction": func(p *control.Pulse, i control.Instant) { p.Applying = i },
+	for name, at := range map[string]func(*controllerlink.Pulse, controllerlink.Instant){
+		"a log write":            func(p *controllerlink.Pulse, i controllerlink.Instant) { p.Writing = i },
+		"a database transaction": func(p *controllerlink.Pulse, i controllerlink.Instant) { p.Applying = i },
 	} {
 		t.Run(name, func(t *testing.T) {
 			var m child
@@ -34,13 +34,13 @@ func TestChild_Hangs(t *testing.T) {
 					t.Fatalf("killed before its first sign of life: %s", m.killed)
 				}
 			}
-			pulse := func(began control.Instant) control.Pulse {
-				p := control.Pulse{Term: 2, Elected: 1}
+			pulse := func(began controllerlink.Instant) controllerlink.Pulse {
+				p := controllerlink.Pulse{Term: 2, Elected: 1}
 				at(&p, began)
 				return p
 			}
 			m.beat(pulse(0))
-			old := control.Now()
+			old := controllerlink.Now()
 			m.beat(pulse(old))
 			if m.hangs(timers.Hang, peerLeader) {
 				t.Fatalf("killed at once: %s", m.killed)
@@ -51,12 +51,12 @@ func TestChild_Hangs(t *testing.T) {
 			}
 			for range 20 { // one write after the other
 				time.Sleep(stall / 10)
-				m.beat(pulse(control.Now()))
+				m.beat(pulse(controllerlink.Now()))
 				if m.hangs(timers.Hang, peerLeader) {
 					t.Fatalf("killed while it writes: %s", m.killed)
 				}
 			}
-			old = control.Now()
+			old = controllerlink.Now()
 			for deadline := time.Now().Add(30 * time.Second); !m.hangs(timers.Hang, peerLeader); time.Sleep(stall / 10) {
 				m.beat(pulse(old))
 				if time.Now().After(deadline) {
@@ -75,15 +75,15 @@ func TestChild_Hangs_Limit(t *testing.T) {
 	const hang = 100 * time.Millisecond
 	for _, c := range []struct {
 		name  string
-		pulse *control.Pulse
+		pulse *controllerlink.Pulse
 		other peerRole
 		want  time.Duration
 	}{
 		{"starts", nil, peerIdle, startLimit},
-		{"leads", &control.Pulse{Elected: 1}, peerIdle, hang},
-		{"standby", &control.Pulse{}, peerLeader, 20 * hang},
-		{"alone", &control.Pulse{}, noPeer, 20 * hang},
-		{"nobody leads", &control.Pulse{}, peerIdle, 5 * hang},
+		{"leads", &controllerlink.Pulse{Elected: 1}, peerIdle, hang},
+		{"standby", &controllerlink.Pulse{}, peerLeader, 20 * hang},
+		{"alone", &controllerlink.Pulse{}, noPeer, 20 * hang},
+		{"nobody leads", &controllerlink.Pulse{}, peerIdle, 5 * hang},
 	} {
 		m := child{watch: supervise.NewWatch(0, hang/10), writing: supervise.NewWatch(0, hang), applying: supervise.NewWatch(0, hang)}
 		if c.pulse != nil {
@@ -94,7 +94,7 @@ func TestChild_Hangs_Limit(t *testing.T) {
 		}
 	}
 
-	conn, end, err := control.Pair()
+	conn, end, err := controllerlink.Pair()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,7 +102,7 @@ func TestChild_Hangs_Limit(t *testing.T) {
 	defer conn.Close()
 	var m child
 	m.began(1, conn, time.Now(), config.Timers{Hang: hang}, time.Minute)
-	m.beat(control.Pulse{})
+	m.beat(controllerlink.Pulse{})
 	for deadline := time.Now().Add(startLimit / 2); !m.hangs(hang, peerIdle); time.Sleep(hang / 10) {
 		if time.Now().After(deadline) {
 			t.Fatal("a silent manager is never found out")

@@ -65,8 +65,8 @@ type Controller struct {
 	start  StartFunc
 	args   []string
 
-	dir     *cluster.Dir
-	node    cluster.Node
+	dir     *member.Dir
+	node    member.Node
 	members *link.Dialer // the member links, for traps
 	link    *link.Link   // the controllers' own; nil on the third member's host
 	intake  *intake.Intake
@@ -111,7 +111,7 @@ func New(ctx context.Context, o Options) (_ *Controller, err error) {
 			err = errors.Join(err, c.Close())
 		}
 	}()
-	if c.dir, err = cluster.OpenShared(o.Config.DataDir); err != nil {
+	if c.dir, err = member.OpenShared(o.Config.DataDir); err != nil {
 		return nil, err
 	}
 	c.node = c.dir.Node()
@@ -183,18 +183,18 @@ func (c *Controller) openAddresses(ctx context.Context) error {
 		a = &hooked{addresses: a, patience: c.cfg.Health.Address.Failures, hooks: address.Hooks{Take: f.Take, Release: f.Release, Check: f.Check, Addresses: f.Addresses}}
 	}
 	c.reign = newReign(c.timers.Lease, a)
-	if err := rulesoff.Apply(&c.reign.lease.Off, "Lease", c.log); err != nil {
+	if err := unsaferules.Apply(&c.reign.lease.Off, "Lease", c.log); err != nil {
 		return err
 	}
 	c.reign.log, c.reign.claim = c.log, c.claim
 	if len(f.Addresses) > 0 {
 		c.clients, c.reign.lapsed = c.newTickler(), c.reportLapse
 	}
-	c.reign.taken = func(t control.Taken) {
+	c.reign.taken = func(t controllerlink.Taken) {
 		if c.clients != nil {
 			c.clients.Taken()
 		}
-		if err := c.manager.send(control.Message{Taken: &t}); err != nil {
+		if err := c.manager.send(controllerlink.Message{Taken: &t}); err != nil {
 			c.log.Warn("cannot notify the manager that this host has the floating addresses", "err", err)
 		}
 	}
@@ -232,7 +232,7 @@ func (c *Controller) claim(ctx context.Context, term uint64) (peer.Way, error) {
 }
 
 // clusterAddresses are where the managers' member links are.
-func clusterAddresses(n cluster.Node) map[futago.MemberID]string {
+func clusterAddresses(n member.Node) map[futago.MemberID]string {
 	out := map[futago.MemberID]string{}
 	for m, a := range n.Members {
 		out[m] = a.Cluster
@@ -391,7 +391,7 @@ func (c *Controller) reportReset() {
 // readSettings reads the intake settings that the manager has shown last.
 func (c *Controller) readSettings() {
 	s := &futago.IntakeSettings{}
-	b, err := os.ReadFile(c.dir.Path(control.SettingsFile))
+	b, err := os.ReadFile(c.dir.Path(controllerlink.SettingsFile))
 	if err == nil {
 		err = json.Unmarshal(b, s)
 	}

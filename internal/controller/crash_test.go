@@ -42,7 +42,7 @@ func TestOnlyALeadersOwnCrashCounts(t *testing.T) {
 		var m child
 		m.takeCrash(c.atStart)
 		m.began(1, nil, time.Now(), config.Timers{}, time.Second)
-		m.beat(control.Pulse{Acting: !c.standby})
+		m.beat(controllerlink.Pulse{Acting: !c.standby})
 		m.killed, m.drill = c.hung, c.drill
 		m.ended(c.exit)
 		if got := m.takeCrash(c.atEnd); (got != "") != c.countsAsSuch || m.takeCrash(c.atEnd) != "" {

@@ -9,7 +9,7 @@ import (
 // take over. The order comes from that very process, over the link that nobody else has,
 // and is heeded only while it leads: the most that a wrong one can do is to end
 // its sender.
-func (c *Controller) drill(p Process, d control.Drill) {
+func (c *Controller) drill(p Process, d controllerlink.Drill) {
 	if !c.manager.last().Acting {
 		c.log.Warn("drill ignored: the manager is not the leader", "by", d.By)
 		return

@@ -26,12 +26,12 @@ func TestDrill(t *testing.T) {
 	c := &Controller{log: slog.New(slog.DiscardHandler)}
 	for kind, how := range map[futago.DrillKind]string{futago.DrillProcess: "killed", futago.DrillFreeze: "frozen"} {
 		p := &struck{}
-		c.manager.pulse = control.Pulse{Term: 3, Leader: "b"}
-		if c.drill(p, control.Drill{Kind: kind, By: "mai"}); p.how != "" {
+		c.manager.pulse = controllerlink.Pulse{Term: 3, Leader: "b"}
+		if c.drill(p, controllerlink.Drill{Kind: kind, By: "mai"}); p.how != "" {
 			t.Errorf("a standby was %s", p.how)
 		}
-		c.manager.pulse = control.Pulse{Term: 4, Leader: "a", Acting: true}
-		if c.drill(p, control.Drill{Kind: kind, By: "mai"}); p.how != how {
+		c.manager.pulse = controllerlink.Pulse{Term: 4, Leader: "a", Acting: true}
+		if c.drill(p, controllerlink.Drill{Kind: kind, By: "mai"}); p.how != how {
 			t.Errorf("%s: it was %q", kind, p.how)
 		}
 		if end := c.manager.ended(supervise.Exit{Signal: 9}); end.how != "drill by mai: killed by signal 9" || end.severity != futago.SeverityNotice || end.last.Term != 4 {

@@ -26,8 +26,8 @@ func (h handler) Died(o peer.Obituary) {
 	if o.Member != c.node.Member.Peer() {
 		return
 	}
-	err := c.manager.send(control.Message{Campaign: &control.Campaign{
-		Term: o.Term, Leader: o.Member, Cause: o.Cause, Detail: o.Detail, Drill: o.Drill, Died: control.Now().Before(o.Ago), Instance: o.Instance,
+	err := c.manager.send(controllerlink.Message{Campaign: &controllerlink.Campaign{
+		Term: o.Term, Leader: o.Member, Cause: o.Cause, Detail: o.Detail, Drill: o.Drill, Died: controllerlink.Now().Before(o.Ago), Instance: o.Instance,
 	}})
 	c.log.Info("the other manager is dead", "term", o.Term, "cause", string(o.Cause), "detail", o.Detail, "err", err)
 }

@@ -38,7 +38,7 @@ type hooked struct {
 }
 
 // Take implements addresses.
-func (h *hooked) Take(ctx context.Context, until func() control.Instant) error {
+func (h *hooked) Take(ctx context.Context, until func() controllerlink.Instant) error {
 	var err error
 	if h.addresses != nil {
 		err = h.addresses.Take(ctx, until)
@@ -92,7 +92,7 @@ func (h *hooked) cancel() {
 }
 
 // Hold implements addresses.
-func (h *hooked) Hold(until control.Instant) {
+func (h *hooked) Hold(until controllerlink.Instant) {
 	if h.addresses != nil {
 		h.addresses.Hold(until)
 	}

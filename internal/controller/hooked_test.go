@@ -47,7 +47,7 @@ func (h *slowHooks) started() *os.File {
 
 func (h *slowHooks) take() <-chan error {
 	done := make(chan error, 1)
-	go func() { done <- h.Take(h.t.Context(), control.Now) }()
+	go func() { done <- h.Take(h.t.Context(), controllerlink.Now) }()
 	return done
 }
 
@@ -143,7 +143,7 @@ func TestLeadershipStaysWithTheRoute(t *testing.T) {
 				handOver()
 			}
 			for range 6 {
-				_ = hosts[leader].Take(t.Context(), control.Now)
+				_ = hosts[leader].Take(t.Context(), controllerlink.Now)
 				err := hosts[leader].Check()
 				hosts[leader].checks.Wait()
 				if err != nil {

@@ -14,11 +14,11 @@ const lapseInterval = time.Minute
 // lapses finds the gaps in the lease of one term, which no failover explains.
 type lapses struct {
 	term        uint64
-	until, told control.Instant
+	until, told controllerlink.Instant
 }
 
 // renewed notes a renewal, and returns the gap before it if that is to be reported.
-func (l *lapses) renewed(term uint64, now, until control.Instant) (gap time.Duration) {
+func (l *lapses) renewed(term uint64, now, until controllerlink.Instant) (gap time.Duration) {
 	if term == l.term && now > l.until && (l.told == 0 || now.Sub(l.told) >= lapseInterval) {
 		gap, l.told = now.Sub(l.until), now
 	}

@@ -20,7 +20,7 @@ func TestLapses(t *testing.T) {
 		{3, 100, 0}, // a failover
 		{3, 103, 1},
 	} {
-		now := control.Instant(0).After(time.Duration(step.at) * time.Second)
+		now := controllerlink.Instant(0).After(time.Duration(step.at) * time.Second)
 		if got := l.renewed(step.term, now, now.After(2*time.Second)); got != time.Duration(step.gap)*time.Second {
 			t.Errorf("%+v: %s", step, got)
 		}

@@ -20,7 +20,7 @@ const watchdogTimeout = 30 * time.Second
 // openDiary keeps what this process logs from now on. A controller that cannot keep a
 // diary works without.
 func (c *Controller) openDiary() {
-	d, err := diary.Open(c.dir.Path(), "controller", diary.DefaultLimit)
+	d, err := processlog.Open(c.dir.Path(), "controller", processlog.DefaultLimit)
 	if err != nil {
 		c.log.Warn("cannot open the process log", "err", err)
 		return

@@ -25,9 +25,9 @@ func (c *Controller) startProcess(end *os.File) (Process, error) {
 		return nil, err
 	}
 	// The report is read here and not when the process ends, because a failover must not wait for the disk.
-	crash := c.manager.takeCrash(diary.CrashedAt(c.dir.Path(), "manager"))
+	crash := c.manager.takeCrash(processlog.CrashedAt(c.dir.Path(), "manager"))
 	o := supervise.Options{
-		Path: exe, Args: c.args, Env: []string{control.Variable + "=3", control.CrashVariable + "=" + crash}, Files: []*os.File{end}, NoNewPrivileges: true,
+		Path: exe, Args: c.args, Env: []string{controllerlink.Variable + "=3", controllerlink.CrashVariable + "=" + crash}, Files: []*os.File{end}, NoNewPrivileges: true,
 		Cgroup: supervise.DelegatedCgroup("manager"),
 	}
 	if name := c.cfg.Controller.User; name != "" && os.Geteuid() == 0 {

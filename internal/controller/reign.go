@@ -15,8 +15,8 @@ import (
 
 // addresses are the floating ones on this host, see [address.Holder].
 type addresses interface {
-	Take(ctx context.Context, until func() control.Instant) error
-	Hold(until control.Instant)
+	Take(ctx context.Context, until func() controllerlink.Instant) error
+	Hold(until controllerlink.Instant)
 	Silence() error
 	Release() error
 	Check() error
@@ -32,7 +32,7 @@ type reign struct {
 	claim func(ctx context.Context, term uint64) (peer.Way, error)
 	// taken is told when this host answers for the addresses, failed why it could
 	// not take them all. Both return at once.
-	taken  func(control.Taken)
+	taken  func(controllerlink.Taken)
 	failed func(error)
 	// lapsed is told of a gap in the lease; may be nil.
 	lapsed func(time.Duration)
@@ -55,7 +55,7 @@ func newReign(length time.Duration, a addresses) *reign {
 }
 
 // pulse takes in what the manager said last.
-func (r *reign) pulse(ctx context.Context, p control.Pulse) {
+func (r *reign) pulse(ctx context.Context, p controllerlink.Pulse) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.lease.Pulse(p)
@@ -111,7 +111,7 @@ func (r *reign) ask(ctx context.Context, term uint64) {
 // settle makes the kernel do what the lease allows now. It reports whether the kernel
 // is as silent as it has to be. The caller holds mu.
 func (r *reign) settle() (ok bool) {
-	now := control.Now()
+	now := controllerlink.Now()
 	until := r.lease.Until(now)
 	if until > now {
 		if r.until.Swap(int64(until)) == 0 {
@@ -180,7 +180,7 @@ func (r *reign) run(ctx context.Context) {
 // moveOnce takes or releases the addresses as the lease says now. told is the term for
 // which the manager knows that they are here.
 func (r *reign) moveOnce(ctx context.Context, told uint64) uint64 {
-	until := func() control.Instant { return control.Instant(r.until.Load()) }
+	until := func() controllerlink.Instant { return controllerlink.Instant(r.until.Load()) }
 	if until() == 0 {
 		r.release()
 		return 0
@@ -191,7 +191,7 @@ func (r *reign) moveOnce(ctx context.Context, told uint64) uint64 {
 		return told
 	}
 	if until() != 0 && told != term {
-		r.taken(control.Taken{Term: term, At: control.Now()})
+		r.taken(controllerlink.Taken{Term: term, At: controllerlink.Now()})
 		return term
 	}
 	return told

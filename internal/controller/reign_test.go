@@ -22,7 +22,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 type kernel struct {
 	mu      sync.Mutex
 	opening time.Duration // how long a Take listens before it asks for the deadline
-	until   control.Instant
+	until   controllerlink.Instant
 	here    bool
 	err     error
 	calls   []string
@@ -34,13 +34,13 @@ func (k *kernel) note(s string) {
 	}
 }
 
-func (k *kernel) Take(_ context.Context, until func() control.Instant) error {
+func (k *kernel) Take(_ context.Context, until func() controllerlink.Instant) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.err != nil {
 		return k.err
 	}
-	if k.here && k.until > control.Now() {
+	if k.here && k.until > controllerlink.Now() {
 		return nil
 	}
 	k.mu.Unlock()
@@ -51,7 +51,7 @@ func (k *kernel) Take(_ context.Context, until func() control.Instant) error {
 	return nil
 }
 
-func (k *kernel) Hold(until control.Instant) {
+func (k *kernel) Hold(until controllerlink.Instant) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.here && k.until != 0 {
@@ -83,24 +83,24 @@ func (k *kernel) Status() []futago.AddressStatus { return nil }
 func (k *kernel) answers() bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return k.until > control.Now()
+	return k.until > controllerlink.Now()
 }
 
 // stand is a reign on a kernel of its own, and what it told its manager.
 type stand struct {
 	*reign
 	*kernel
-	taken  chan control.Taken
+	taken  chan controllerlink.Taken
 	failed chan error
 }
 
 func newStand(t *testing.T, way func(uint64) (peer.Way, error)) *stand {
 	t.Helper()
-	s := &stand{kernel: &kernel{}, taken: make(chan control.Taken, 10), failed: make(chan error, 10)}
+	s := &stand{kernel: &kernel{}, taken: make(chan controllerlink.Taken, 10), failed: make(chan error, 10)}
 	s.reign = newReign(100*time.Millisecond, s.kernel)
 	s.log = slog.New(slog.DiscardHandler)
 	s.claim = func(_ context.Context, term uint64) (peer.Way, error) { return way(term) }
-	s.reign.taken = func(m control.Taken) { s.taken <- m }
+	s.reign.taken = func(m controllerlink.Taken) { s.taken <- m }
 	s.reign.failed = func(err error) { s.failed <- err }
 	ctx, stop := context.WithCancel(t.Context())
 	done := make(chan struct{})
@@ -117,9 +117,9 @@ func newStand(t *testing.T, way func(uint64) (peer.Way, error)) *stand {
 
 // leads is the pulse of a manager that has just been elected in term, and was proven so
 // a moment ago.
-func leads(term uint64) control.Pulse {
-	now := control.Now()
-	return control.Pulse{Term: term, Leader: "a", Acting: true, Elected: now, Heard: now, ByPeer: now, ByThird: now}
+func leads(term uint64) controllerlink.Pulse {
+	now := controllerlink.Now()
+	return controllerlink.Pulse{Term: term, Leader: "a", Acting: true, Elected: now, Heard: now, ByPeer: now, ByThird: now}
 }
 
 func given(uint64) (peer.Way, error) { return peer.Way{Given: true}, nil }
@@ -170,7 +170,7 @@ func TestReign_WaitsWithoutAnAnswer(t *testing.T) {
 			}
 			return
 		case <-time.After(5 * time.Millisecond):
-			p.ByPeer = control.Now() // proofs come in all the time
+			p.ByPeer = controllerlink.Now() // proofs come in all the time
 		}
 	}
 }

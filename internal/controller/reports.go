@@ -17,11 +17,11 @@ const reportLimit = 256
 // the history. They are in the process's own log in any case.
 type reports struct {
 	mu      sync.Mutex // guards what follows
-	waiting []control.Report
+	waiting []controllerlink.Report
 	dropped uint64
 }
 
-func (q *reports) add(r control.Report) {
+func (q *reports) add(r controllerlink.Report) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if len(q.waiting) >= reportLimit {
@@ -32,10 +32,10 @@ func (q *reports) add(r control.Report) {
 }
 
 // send hands the reports to send, in order, until one is not taken.
-func (q *reports) send(send func(control.Message) error) {
+func (q *reports) send(send func(controllerlink.Message) error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for len(q.waiting) > 0 && send(control.Message{Report: &q.waiting[0]}) == nil {
+	for len(q.waiting) > 0 && send(controllerlink.Message{Report: &q.waiting[0]}) == nil {
 		q.waiting = q.waiting[1:]
 	}
 }
@@ -48,11 +48,11 @@ func (q *reports) status() futago.QueueStatus {
 
 // report logs an event and brings it into the history. It does not wait.
 func (c *Controller) report(topic string, severity futago.Severity, message string) {
-	c.record(control.Report{Topic: topic, Severity: severity, Message: message})
+	c.record(controllerlink.Report{Topic: topic, Severity: severity, Message: message})
 }
 
 // record is report for an event that may have a fact.
-func (c *Controller) record(r control.Report) {
+func (c *Controller) record(r controllerlink.Report) {
 	c.log.Info("report", "topic", r.Topic, "severity", r.Severity.String(), "message", r.Message)
 	r.At = c.now().UTC().Truncate(time.Microsecond)
 	c.reports.add(r)
@@ -64,7 +64,7 @@ const maxReport = 64 << 10
 
 // takeReport takes an event from another program on this host.
 func (c *Controller) takeReport(w http.ResponseWriter, r *http.Request) {
-	var e control.Report
+	var e controllerlink.Report
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxReport)).Decode(&e); err != nil || e.Topic == "" || e.Message == "" {
 		http.Error(w, "this is not an event", http.StatusBadRequest)
 		return

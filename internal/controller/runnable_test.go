@@ -24,10 +24,10 @@ func TestChild_SlowIsNotDead(t *testing.T) {
 	pid, timers := cmd.Process.Pid, config.Timing{Profile: config.VM}.Timers()
 	killedAfter := func(silence time.Duration, other peerRole) bool {
 		var m child
-		m.began(pid, &control.Conn{}, time.Now(), timers, time.Hour)
-		m.beat(control.Pulse{Elected: 1})
+		m.began(pid, &controllerlink.Conn{}, time.Now(), timers, time.Hour)
+		m.beat(controllerlink.Pulse{Elected: 1})
 		for at := m.beaten; at.Sub(m.beaten) < silence; {
-			at += control.Instant(timers.Pulse())
+			at += controllerlink.Instant(timers.Pulse())
 			m.watch.Hung(at)
 		}
 		return m.hangs(timers.Hang, other)

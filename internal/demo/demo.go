@@ -122,7 +122,7 @@ func (d *demo) start(ctx context.Context) error {
 	}
 	wdir := d.path("witness")
 	invitation := ""
-	if !cluster.Exists(d.path("a")) {
+	if !member.Exists(d.path("a")) {
 		var err error
 		invitation, err = d.futago(ctx, "witness", "invite", "--data", wdir, "--cluster", "demo", "--replace", "--url", "https://"+d.hostW+":"+portWitness)
 		if err != nil {
@@ -138,7 +138,7 @@ func (d *demo) start(ctx context.Context) error {
 		if err := writeConfig(config, d.path(m.name), m.host); err != nil {
 			return err
 		}
-		if !cluster.Exists(d.path(m.name)) || invitation != "" {
+		if !member.Exists(d.path(m.name)) || invitation != "" {
 			if err := d.make(ctx, m.name, invitation, "--config", config, "--cluster", m.host+":"+portCluster); err != nil {
 				return err
 			}

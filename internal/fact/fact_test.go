@@ -98,7 +98,7 @@ func TestLimits(t *testing.T) {
 	// NotJoined names its member three times.
 	nested := fact.Output("x")
 	for range 20 {
-		nested = &futago.Fact{Code: finding.NotJoined.Code, Parts: map[string][]*futago.Fact{"member": {nested}}}
+		nested = &futago.Fact{Code: clusterfact.NotJoined.Code, Parts: map[string][]*futago.Fact{"member": {nested}}}
 	}
 	if n := strings.Count(fact.Text(nested), "x"); n > 100 {
 		t.Errorf("a part was rendered %d times, want once", n)
@@ -165,7 +165,7 @@ func TestCallsPassEveryParameter(t *testing.T) {
 	}
 }
 
-// kindCall returns the receiver of a call such as finding.Behind.New(a, b), and the number of its values.
+// kindCall returns the receiver of a call such as clusterfact.Behind.New(a, b), and the number of its values.
 func kindCall(n ast.Node) (kind string, values int) {
 	call, ok := n.(*ast.CallExpr)
 	if !ok {

@@ -31,7 +31,7 @@ import (
 // Options are what Open needs; every field.
 type Options struct {
 	Config config.Config
-	Dir    *cluster.Dir
+	Dir    *member.Dir
 	// Submit sends a batch towards the log, see [forward.Options].
 	Submit func(ctx context.Context, b *command.TrapBatch) forward.Pending
 	// Settings returns the intake settings last heard of.
@@ -47,7 +47,7 @@ type Options struct {
 // Intake is a host's way in. Run is called once, then Close.
 type Intake struct {
 	o         Options
-	keys      *cluster.Keys
+	keys      *member.Keys
 	spool     *spool.Spool
 	forward   *forward.Forwarder
 	receivers []receiver

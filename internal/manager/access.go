@@ -9,7 +9,7 @@ import (
 )
 
 // checkBindingEdit keeps an operator from editing a binding approval away.
-func (s service) checkBindingEdit(ctx context.Context, a httpapi.Actor, id futago.JobID) error {
+func (s backend) checkBindingEdit(ctx context.Context, a httpapi.Actor, id futago.JobID) error {
 	if access.IsAdmin(ctx) {
 		return nil
 	}
@@ -22,7 +22,7 @@ func (s service) checkBindingEdit(ctx context.Context, a httpapi.Actor, id futag
 	return access.CheckApprover(&u, a.Name, "change this job unit, besides admins")
 }
 
-func (s service) checkBindingOperation(ctx context.Context, a httpapi.Actor, op futago.JobOperation) error {
+func (s backend) checkBindingOperation(ctx context.Context, a httpapi.Actor, op futago.JobOperation) error {
 	ses, err := s.m.session()
 	if err != nil {
 		return err

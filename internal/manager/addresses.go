@@ -26,7 +26,7 @@ import (
 const peerAddresses = "/peer/v1/addresses"
 
 // announce sends this member's addresses to one that cannot ask, because it has old ones.
-func (m *Manager) announce(ctx context.Context, to futago.MemberID, known cluster.Addresses) error {
+func (m *Manager) announce(ctx context.Context, to futago.MemberID, known member.Addresses) error {
 	own := m.dir.Node().Members[m.node.Member]
 	if own.Revision <= known.Revision {
 		return nil
@@ -55,7 +55,7 @@ func (m *Manager) announce(ctx context.Context, to futago.MemberID, known cluste
 }
 
 func (m *Manager) serveAddresses(w http.ResponseWriter, r *http.Request) {
-	var a cluster.Addresses
+	var a member.Addresses
 	id, err := m.dir.Keys().VerifyMember(m.node.ClusterID, r.TLS.PeerCertificates)
 	if err == nil {
 		err = json.NewDecoder(http.MaxBytesReader(w, r.Body, 4<<10)).Decode(&a)
@@ -64,7 +64,7 @@ func (m *Manager) serveAddresses(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	m.learn(map[futago.MemberID]cluster.Addresses{id: a})
+	m.learn(map[futago.MemberID]member.Addresses{id: a})
 }
 
 // dialledHosts are the names and addresses of the members and the register.
@@ -161,13 +161,13 @@ func placementFindings(answers map[futago.MemberID]answer) (found []*futago.Fact
 	all := slices.Collect(maps.Values(answers))
 	for _, id := range slices.Sorted(maps.Keys(answers)) {
 		l := answers[id].local
-		cutOff := fact.Is(selfcheck.Fault(id, l.Host.Checks), finding.NetworkFaulty) // it lags, and its record is stale
+		cutOff := fact.Is(selfcheck.Fault(id, l.Host.Checks), clusterfact.NetworkFaulty) // it lags, and its record is stale
 		if l.Outdated != "" && !cutOff && !slices.ContainsFunc(all, func(a answer) bool { return a.Acting }) {
-			found = append(found, finding.OldCopy.New(id, fact.Sentence(l.Outdated)))
+			found = append(found, clusterfact.OldCopy.New(id, fact.Sentence(l.Outdated)))
 		}
 		for _, addr := range []string{l.Members[id].Cluster, l.Members[id].API} {
 			if _, checked := l.Reached[addr]; checked && !slices.ContainsFunc(all, func(a answer) bool { return a.local.Reached[addr] }) {
-				found = append(found, finding.Unreachable.New(id, addr))
+				found = append(found, clusterfact.Unreachable.New(id, addr))
 			}
 		}
 	}

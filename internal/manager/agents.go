@@ -21,11 +21,11 @@ func (m *Manager) openAgents() (err error) {
 	if m.agentCA, err = m.dir.Keys().AgentCA(); err != nil {
 		return err
 	}
-	if err := rulesoff.Apply(&m.off, "Start", m.log); err != nil {
+	if err := unsaferules.Apply(&m.off, "Start", m.log); err != nil {
 		return err
 	}
 	m.agents = agents.New(agents.Options{
-		Index: roster{m}, Runs: orders{service{m}}, Managers: func() []string { return announcedAddresses(m) }, Report: m.reports.report, Logger: m.log, Now: m.now,
+		Index: roster{m}, Runs: orders{backend{m}}, Managers: func() []string { return announcedAddresses(m) }, Report: m.reports.report, Logger: m.log, Now: m.now,
 		Count: func() int {
 			if s, err := m.session(); err == nil {
 				return s.machine.Enrolled()
@@ -43,7 +43,7 @@ func (m *Manager) openAgents() (err error) {
 	return nil
 }
 
-func (s service) Agent(_ context.Context, chain []*x509.Certificate) (a futago.Agent, err error) {
+func (s backend) Agent(_ context.Context, chain []*x509.Certificate) (a futago.Agent, err error) {
 	id, err := s.m.agentCA.Verify(chain, s.m.now())
 	if err != nil {
 		return a, err
@@ -52,7 +52,7 @@ func (s service) Agent(_ context.Context, chain []*x509.Certificate) (a futago.A
 }
 
 // enrolled returns an agent that was not removed.
-func (s service) enrolled(id string) (a futago.Agent, err error) {
+func (s backend) enrolled(id string) (a futago.Agent, err error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return a, err
@@ -68,7 +68,7 @@ func (s service) enrolled(id string) (a futago.Agent, err error) {
 	}
 }
 
-func (s service) RemoveAgent(ctx context.Context, a httpapi.Actor, id string) error {
+func (s backend) RemoveAgent(ctx context.Context, a httpapi.Actor, id string) error {
 	if err := checkNoGroupNeeds(ctx, s, id); err != nil {
 		return err
 	}
@@ -105,13 +105,13 @@ var agentsQuery = leaderQuery[agentsReply]{"/peer/v1/agents", "the status of age
 	},
 }
 
-func (s service) Agents(ctx context.Context) ([]futago.AgentStatus, error) {
+func (s backend) Agents(ctx context.Context) ([]futago.AgentStatus, error) {
 	reply, err := agentsQuery.forward(ctx, s.m, nil)
 	return reply.Agents, err
 }
 
 // leads names the leader if this manager is the standby.
-func (s service) leads() error {
+func (s backend) leads() error {
 	ses, err := s.m.session()
 	if err == nil {
 		err = s.standby(ses)
@@ -120,7 +120,7 @@ func (s service) leads() error {
 }
 
 // ofLeader explains that agents have come to the wrong manager.
-func (s service) ofLeader(err error) error {
+func (s backend) ofLeader(err error) error {
 	if errors.Is(err, agents.ErrNotLeading) {
 		return cmp.Or(s.leads(), err)
 	}
@@ -129,7 +129,7 @@ func (s service) ofLeader(err error) error {
 
 // PollAgent asks twice whether there is such an agent: it may be removed while its poll is
 // held, at the other manager too, or parked here.
-func (s service) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, answer func(futago.AgentOrders, error)) (left func(silent bool)) {
+func (s backend) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, answer func(futago.AgentOrders, error)) (left func(silent bool)) {
 	var registers futago.FacilityID
 	if host, _ := agents.Host(a, p); s.m.agents.Leads() && len(a.Facilities) == 0 && len(host.HostNames) > 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), proposeTimeout)
@@ -168,12 +168,12 @@ func (s service) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, 
 	})
 }
 
-func (s service) StartAgentRun(ctx context.Context, a futago.Agent, r futago.RunStart) (futago.RunGrant, error) {
+func (s backend) StartAgentRun(ctx context.Context, a futago.Agent, r futago.RunStart) (futago.RunGrant, error) {
 	g, err := s.m.agents.StartRun(ctx, a, r)
 	return g, s.ofLeader(err)
 }
 
-func (s service) EndAgentRun(ctx context.Context, a futago.Agent, r futago.RunResult) error {
+func (s backend) EndAgentRun(ctx context.Context, a futago.Agent, r futago.RunResult) error {
 	term := s.m.leadership.Load()
 	if term != nil {
 		term.Survivors.Ended(a.ID, r.Run)
@@ -181,10 +181,10 @@ func (s service) EndAgentRun(ctx context.Context, a futago.Agent, r futago.RunRe
 	return s.ofLeader(s.m.agents.EndRun(ctx, a, r))
 }
 
-func (s service) AgentFound(ctx context.Context, a futago.Agent, f futago.FileFound) error {
+func (s backend) AgentFound(ctx context.Context, a futago.Agent, f futago.FileFound) error {
 	return s.ofLeader(s.m.agents.FileFound(ctx, a, f))
 }
 
-func (s service) AgentOutput(ctx context.Context, a futago.Agent, parts []futago.OutputPart) error {
+func (s backend) AgentOutput(ctx context.Context, a futago.Agent, parts []futago.OutputPart) error {
 	return s.ofLeader(s.m.agents.Output(ctx, a, parts))
 }

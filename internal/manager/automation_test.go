@@ -97,7 +97,7 @@ func (s *site) awaitRecords(at futago.MemberID) remote {
 func TestAutomationThroughStandby(t *testing.T) {
 	tier.Lab(t)
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister).steadyPair()
+	s := newSite(t, member.ThirdVoteRegister).steadyPair()
 	c := s.awaitRecords(s.leader(futago.MemberA).Peer())
 	const node = `{"id":"n","platform":"linux","name":"@"}`
 	c.do(421, "PUT", "nodes/n", node, "Futago-Forward", "false")

@@ -193,11 +193,11 @@ func TestManager_Restore(t *testing.T) {
 func TestRestore_Refuses(t *testing.T) {
 	tier.Lab(t)
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	s.start(futago.MemberA)
 	s.leader(futago.MemberA)
 	s.require("an event", func() error { return s.custom(futago.MemberA, "x") })
-	other := newSite(t, cluster.ThirdVoteRegister)
+	other := newSite(t, member.ThirdVoteRegister)
 	file, bare := s.backup(futago.MemberA, passphrase), s.backup(futago.MemberA, "")
 	for name, c := range map[string]struct {
 		file   []byte
@@ -211,7 +211,7 @@ func TestRestore_Refuses(t *testing.T) {
 		}, futago.CodeUnauthorized, "passphrase is wrong"},
 		"no keys in it": {bare, func(o *manager.RestoreOptions) { o.Config.DataDir = s.dir("x") }, futago.CodeInvalid, "holds no keys"},
 		"cut short": {file[:len(file)-100], func(o *manager.RestoreOptions) {
-			o.Config.DataDir, o.ThirdVote = s.dir("x"), cluster.ThirdVoteManager
+			o.Config.DataDir, o.ThirdVote = s.dir("x"), member.ThirdVoteManager
 		}, futago.CodeCorrupt, "truncated or damaged"},
 		"no way to the register": {bare, func(o *manager.RestoreOptions) {
 			o.Config.DataDir, o.Passphrase = s.dir("x"), ""
@@ -231,7 +231,7 @@ func TestRestore_Refuses(t *testing.T) {
 			if futago.CodeOf(err) != c.want || !strings.Contains(fmt.Sprint(err), c.words) {
 				t.Errorf("got %v", err)
 			}
-			if err := cluster.Vacant(s.dir("x")); err != nil {
+			if err := member.Vacant(s.dir("x")); err != nil {
 				t.Errorf("afterwards: %v", err)
 			}
 		})
@@ -242,7 +242,7 @@ func TestRestore_Refuses(t *testing.T) {
 // from before anything was recorded, and new keys.
 func TestManager_RestoreThirdMember(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteManager)
+	s := newSite(t, member.ThirdVoteManager)
 	s.start(futago.MemberA)
 	s.eventually("a session", func() error {
 		ms, err := s.self(futago.MemberA)

@@ -12,7 +12,7 @@ import (
 )
 
 // checkQueues refuses units that could deadlock with each other or with the stored ones.
-func checkQueues(ctx context.Context, s service, list []futago.JobUnit) error {
+func checkQueues(ctx context.Context, s backend, list []futago.JobUnit) error {
 	uses := func(f func(*futago.Job) bool) bool {
 		return slices.ContainsFunc(list, func(u futago.JobUnit) bool { return u.IfBusy != "" || batch.First(&u.Job, f) != nil })
 	}
@@ -30,7 +30,7 @@ func checkQueues(ctx context.Context, s service, list []futago.JobUnit) error {
 }
 
 // queueDoubts warns of units that can deadlock if a queue has too few slots.
-func queueDoubts(ctx context.Context, s service, list []futago.JobUnit) (doubts []string) {
+func queueDoubts(ctx context.Context, s backend, list []futago.JobUnit) (doubts []string) {
 	hasQueuedNet := func(u futago.JobUnit) bool { return batch.First(&u.Job, batch.QueuesNet) != nil }
 	if !slices.ContainsFunc(list, hasQueuedNet) {
 		return nil
@@ -51,7 +51,7 @@ func queueDoubts(ctx context.Context, s service, list []futago.JobUnit) (doubts 
 }
 
 // unitsWith returns the stored units as they are once some are set.
-func unitsWith(ctx context.Context, s service, list []futago.JobUnit) (map[futago.JobID]*futago.JobUnit, error) {
+func unitsWith(ctx context.Context, s backend, list []futago.JobUnit) (map[futago.JobID]*futago.JobUnit, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err

@@ -26,7 +26,7 @@ func TestBusyControllerIsNotHung(t *testing.T) {
 		w := supervise.NewWatch(hang, pulse)
 		w.Alive(1)
 		for d := pulse; d <= silence; d += pulse {
-			hung = controllerHangs(w, hang, control.Instant(1+d), cmd.Process.Pid)
+			hung = controllerHangs(w, hang, controllerlink.Instant(1+d), cmd.Process.Pid)
 		}
 		return hung
 	}

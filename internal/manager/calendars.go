@@ -9,7 +9,7 @@ import (
 	"github.com/futago/futago/internal/site/kinds"
 )
 
-func (s service) Calendars(ctx context.Context) (states []futago.CalendarState, err error) {
+func (s backend) Calendars(ctx context.Context) (states []futago.CalendarState, err error) {
 	list, err := s.calendars(ctx)
 	if err != nil {
 		return nil, err
@@ -26,7 +26,7 @@ func (s service) Calendars(ctx context.Context) (states []futago.CalendarState, 
 	return states, nil
 }
 
-func (s service) calendars(ctx context.Context) ([]futago.Calendar, error) {
+func (s backend) calendars(ctx context.Context) ([]futago.Calendar, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -34,7 +34,7 @@ func (s service) calendars(ctx context.Context) ([]futago.Calendar, error) {
 	return ses.store.Calendars(ctx)
 }
 
-func (s service) Calendar(ctx context.Context, name string) (futago.Calendar, error) {
+func (s backend) Calendar(ctx context.Context, name string) (futago.Calendar, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.Calendar{}, err
@@ -42,7 +42,7 @@ func (s service) Calendar(ctx context.Context, name string) (futago.Calendar, er
 	return ses.store.Calendar(ctx, name)
 }
 
-func (s service) CalendarMonth(ctx context.Context, name string, of futago.Date) ([]futago.CalendarDay, error) {
+func (s backend) CalendarMonth(ctx context.Context, name string, of futago.Date) ([]futago.CalendarDay, error) {
 	list, err := s.calendars(ctx)
 	if err != nil {
 		return nil, err
@@ -58,10 +58,10 @@ func (s service) CalendarMonth(ctx context.Context, name string, of futago.Date)
 	return c.Month(of), nil
 }
 
-func (s service) PutCalendar(ctx context.Context, a httpapi.Actor, c futago.Calendar) error {
+func (s backend) PutCalendar(ctx context.Context, a httpapi.Actor, c futago.Calendar) error {
 	return setObjects(ctx, s, a, kinds.Calendars, given(c))
 }
 
-func (s service) DeleteCalendar(ctx context.Context, a httpapi.Actor, name string) error {
+func (s backend) DeleteCalendar(ctx context.Context, a httpapi.Actor, name string) error {
 	return removeObject(ctx, s, a, kinds.Calendars, name)
 }

@@ -47,7 +47,7 @@ func newClock(m *Manager, host func() time.Time) *clock.Clock {
 
 // ConfirmClock makes a manager's clock the log's time. It restarts managers that have stopped
 // for lack of space, because retention may be waiting for this.
-func (s clusterService) ConfirmClock(ctx context.Context, a subject.Actor, id futago.MemberID) (now time.Time, _ error) {
+func (s clusterService) ConfirmClock(ctx context.Context, a service.Actor, id futago.MemberID) (now time.Time, _ error) {
 	if _, err := s.m.session(); err != nil || s.m.space.isLow() {
 		s.m.space.beginPurge()
 	}

@@ -136,7 +136,7 @@ func processCPU(b *testing.B) time.Duration {
 // BenchmarkConsolePages loads each page from a real manager over HTTPS. The slowest request
 // is usually the first, which finds no cached answer.
 func BenchmarkConsolePages(b *testing.B) {
-	s, history := newSite(b, cluster.ThirdVoteRegister), cmp.Or(*consoleHistory, b.TempDir())
+	s, history := newSite(b, member.ThirdVoteRegister), cmp.Or(*consoleHistory, b.TempDir())
 	s.fillHistory(history, *consoleEvents)
 	s.must(os.CopyFS(s.dir(futago.MemberA), os.DirFS(history)))
 	s.change = func(_ futago.MemberID, c *config.Config) { c.Timing.Heartbeat = futago.Duration(time.Second) }

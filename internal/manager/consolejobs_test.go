@@ -12,7 +12,7 @@ import (
 
 // TestConsoleInTokyo follows a failed job, a schedule and a template in a browser that is not in UTC.
 func TestConsoleInTokyo(t *testing.T) {
-	b, s := browsertest.New(t), newSite(t, cluster.ThirdVoteRegister)
+	b, s := browsertest.New(t), newSite(t, member.ThirdVoteRegister)
 	b.Call("Emulation.setTimezoneOverride", `{"timezoneId":"Asia/Tokyo"}`)
 	s.spawnPair()
 	admin := s.awaitRecords(s.leader(futago.MemberA))

@@ -61,7 +61,7 @@ func (r remote) importNodes(repo futago.Repository) {
 
 func newConsoleSite(t *testing.T) *consoleSite {
 	t.Helper()
-	c, s := &consoleSite{Browser: browsertest.New(t), t: t}, newSite(t, cluster.ThirdVoteRegister)
+	c, s := &consoleSite{Browser: browsertest.New(t), t: t}, newSite(t, member.ThirdVoteRegister)
 	c.hosts = s.spawnPair()
 	c.admin = s.awaitRecords(s.leader(futago.MemberA))
 	_, start := s.enrolMonitored(t, c.admin.at)

@@ -22,7 +22,7 @@ import (
 // newSingleHost is an empty cluster of one host, with an admin signed in.
 func newSingleHost(t *testing.T, b *browsertest.Browser) *consoleSite {
 	t.Helper()
-	c, s := &consoleSite{Browser: b, t: t}, newSite(t, cluster.ThirdVoteRegister)
+	c, s := &consoleSite{Browser: b, t: t}, newSite(t, member.ThirdVoteRegister)
 	const a = futago.MemberA
 	settings := s.config(a)
 	settings.Timing.Heartbeat = 0

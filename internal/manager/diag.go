@@ -20,7 +20,7 @@ import (
 
 // Diag writes the archive about all members: their status and the merged time
 // line, and a folder about each host.
-func (s service) Diag(ctx context.Context, since time.Time, begin func(ctx context.Context, name string) io.Writer) error {
+func (s backend) Diag(ctx context.Context, since time.Time, begin func(ctx context.Context, name string) io.Writer) error {
 	m := s.m
 	now := m.now().UTC()
 	status := m.status(ctx)
@@ -28,15 +28,15 @@ func (s service) Diag(ctx context.Context, since time.Time, begin func(ctx conte
 	if err != nil {
 		return err
 	}
-	a := diag.New(begin(ctx, "futago-diag-"+m.node.ClusterName+"-"+now.Format("20060102T150405Z")+".tar.gz"), now)
-	switches := diag.Source{Name: "switches.txt", Write: func(w io.Writer) error {
+	a := supportbundle.New(begin(ctx, "futago-diag-"+m.node.ClusterName+"-"+now.Format("20060102T150405Z")+".tar.gz"), now)
+	switches := supportbundle.Source{Name: "switches.txt", Write: func(w io.Writer) error {
 		list, err := s.Switches(ctx, 0, recentSwitches)
 		for _, sw := range list {
 			fmt.Fprintln(w, sw.At.UTC().Format(time.RFC3339), "term", sw.Term, sw)
 		}
 		return err
 	}}
-	if err := a.Add("", asJSON("status.json", status), switches, diag.Source{
+	if err := a.Add("", asJSON("status.json", status), switches, supportbundle.Source{
 		Name: "timeline.txt", Write: func(w io.Writer) error { return report.WriteTimeline(w, time.UTC) },
 	}); err != nil {
 		return err
@@ -55,18 +55,18 @@ func (s service) Diag(ctx context.Context, since time.Time, begin func(ctx conte
 }
 
 // peerDiag takes over what another member says about its host.
-func (m *Manager) peerDiag(ctx context.Context, a *diag.Archive, id futago.MemberID, since time.Time) error {
+func (m *Manager) peerDiag(ctx context.Context, a *supportbundle.Archive, id futago.MemberID, since time.Time) error {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	body, err := m.link.Fetch(ctx, id, peerDiag+sinceQuery(since))
 	if err != nil {
-		return a.Add(string(id), diag.Text("missing.txt", problem(err)+"\n"))
+		return a.Add(string(id), supportbundle.Text("missing.txt", problem(err)+"\n"))
 	}
 	return errors.Join(a.Merge(string(id), body), body.Close())
 }
 
 func (m *Manager) writeOwnDiag(w io.Writer, since time.Time) error {
-	a := diag.New(w, m.now().UTC())
+	a := supportbundle.New(w, m.now().UTC())
 	return errors.Join(a.Add("", m.ownDiag(since)...), a.Close())
 }
 
@@ -84,14 +84,14 @@ func masked(s futago.IntakeSettings) futago.IntakeSettings {
 
 // ownDiag is all that this process can say about itself and its host without
 // telling a secret.
-func (m *Manager) ownDiag(since time.Time) []diag.Source {
+func (m *Manager) ownDiag(since time.Time) []supportbundle.Source {
 	node := m.dir.Node()
 	node.Invitation = ""
-	return append([]diag.Source{
+	return append([]supportbundle.Source{
 		asJSON("member.json", m.localStatus()), asJSON("node.json", node), asJSON("settings.json", masked(*m.intakeSettings())),
 		{Name: "config.toml", Write: func(w io.Writer) error { return toml.NewEncoder(w).Encode(m.cfg) }},
 		{Name: "diary.jsonl", Write: func(w io.Writer) error {
-			records, err := diary.Read(m.dir.Path(), since)
+			records, err := processlog.Read(m.dir.Path(), since)
 			enc := json.NewEncoder(w)
 			for _, r := range records {
 				err = errors.Join(err, enc.Encode(r))
@@ -101,7 +101,7 @@ func (m *Manager) ownDiag(since time.Time) []diag.Source {
 		// Grouped: listing each one would stop the process for too long.
 		{Name: "goroutines.txt", Write: func(w io.Writer) error { return pprof.Lookup("goroutine").WriteTo(w, 1) }},
 		{Name: "metrics.txt", Write: m.writeMetrics},
-	}, diag.Host(m.dir.Path())...)
+	}, supportbundle.Host(m.dir.Path())...)
 }
 
 func (m *Manager) writeMetrics(w io.Writer) error {
@@ -113,8 +113,8 @@ func (m *Manager) writeMetrics(w io.Writer) error {
 	return err
 }
 
-func asJSON(name string, v any) diag.Source {
-	return diag.Source{Name: name, Write: func(w io.Writer) error {
+func asJSON(name string, v any) supportbundle.Source {
+	return supportbundle.Source{Name: name, Write: func(w io.Writer) error {
 		enc := json.NewEncoder(w)
 		enc.SetIndent("", "  ")
 		return enc.Encode(v)

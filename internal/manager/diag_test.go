@@ -132,7 +132,7 @@ func TestManager_Diag(t *testing.T) {
 	s.start(futago.MemberA)
 	s.awaitWord(futago.MemberA, futago.RedundancyFull)
 	s.must(s.client(futago.MemberA, func(c *client.Client) error {
-		var r diary.Report
+		var r processlog.Report
 		since := time.Now().Add(-time.Hour)
 		if err := c.Get(t.Context(), "/api/v1/diary", url.Values{"since": {since.Format(time.RFC3339)}}, &r); err != nil {
 			return err

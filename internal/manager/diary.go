@@ -28,7 +28,7 @@ const fetchTimeout = 10 * time.Second
 // openDiary keeps what this process logs from now on. A member that cannot keep
 // a diary works without.
 func (m *Manager) openDiary() {
-	d, err := diary.Open(m.dir.Path(), "manager", diary.DefaultLimit)
+	d, err := processlog.Open(m.dir.Path(), "manager", processlog.DefaultLimit)
 	if err != nil {
 		m.log.Warn("cannot open the process log", "err", err)
 		return
@@ -70,7 +70,7 @@ func (m *Manager) handlePeers() {
 	m.link.Handle("POST "+peerAddresses, m.serveAddresses)
 	m.link.Handle("POST "+peerKeys, m.serveKeys)
 	m.link.Handle("POST "+peerJoinToken, m.answerJoinToken)
-	m.link.Handle("POST "+takeover.Path, takeover.Handler(m.taskEnv, service{m}.leads))
+	m.link.Handle("POST "+takeover.Path, takeover.Handler(m.taskEnv, backend{m}.leads))
 	serveLeaderQueries(m)
 	m.handleGuests()
 	m.link.Handle("GET "+peerOutput, m.answerOutput)
@@ -78,9 +78,9 @@ func (m *Manager) handlePeers() {
 }
 
 // ownDiary is this host's part.
-func (m *Manager) ownDiary(since time.Time) diary.Part {
-	p := diary.Part{Member: m.node.Member}
-	records, err := diary.Read(m.dir.Path(), since)
+func (m *Manager) ownDiary(since time.Time) processlog.Part {
+	p := processlog.Part{Member: m.node.Member}
+	records, err := processlog.Read(m.dir.Path(), since)
 	if err != nil {
 		p.Problem = err.Error()
 	}
@@ -89,13 +89,13 @@ func (m *Manager) ownDiary(since time.Time) diary.Part {
 }
 
 // Diary asks the other members for their parts at the same time.
-func (s service) Diary(ctx context.Context, since time.Time) (diary.Report, error) {
+func (s backend) Diary(ctx context.Context, since time.Time) (processlog.Report, error) {
 	m := s.m
-	r := diary.Report{ReportedBy: m.node.Member, Since: since.UTC(), Now: m.now().UTC()}
+	r := processlog.Report{ReportedBy: m.node.Member, Since: since.UTC(), Now: m.now().UTC()}
 	ses, _ := m.session() // none: the link asks
 	clocks := m.askAll(ctx, ses)
 	ids := m.ids()
-	r.Parts = make([]diary.Part, len(ids))
+	r.Parts = make([]processlog.Part, len(ids))
 	var wg sync.WaitGroup
 	for i, id := range ids {
 		if id == m.node.Member {
@@ -106,7 +106,7 @@ func (s service) Diary(ctx context.Context, since time.Time) (diary.Report, erro
 			offset := clocks[id].offset
 			p, err := m.peerDiary(ctx, id, since.Add(offset))
 			if err != nil {
-				p = diary.Part{Member: id, Problem: problem(err)}
+				p = processlog.Part{Member: id, Problem: problem(err)}
 			}
 			p.ClockOffset = futago.Duration(offset.Round(100 * time.Microsecond))
 			r.Parts[i] = p
@@ -116,7 +116,7 @@ func (s service) Diary(ctx context.Context, since time.Time) (diary.Report, erro
 	return r, nil
 }
 
-func (m *Manager) peerDiary(ctx context.Context, id futago.MemberID, since time.Time) (p diary.Part, err error) {
+func (m *Manager) peerDiary(ctx context.Context, id futago.MemberID, since time.Time) (p processlog.Part, err error) {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	body, err := m.link.Fetch(ctx, id, peerDiary+sinceQuery(since))

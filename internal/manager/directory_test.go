@@ -72,7 +72,7 @@ func TestDirectorySignIn(t *testing.T) {
 		t.Skip("needs the Debian package slapd")
 	}
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	var ahead atomic.Int64
 	s.now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 	ca, stop := s.slapd()

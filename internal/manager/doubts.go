@@ -14,7 +14,7 @@ import (
 )
 
 // doubts says where jobs of a unit would not run now, for nodes and agents may come later.
-func (s service) doubts(ctx context.Context, u *futago.JobUnit) (list []string) {
+func (s backend) doubts(ctx context.Context, u *futago.JobUnit) (list []string) {
 	x, err := s.Repository(ctx)
 	if err != nil {
 		return []string{"cannot check whether its nodes exist: " + err.Error()}
@@ -55,7 +55,7 @@ func (s service) doubts(ctx context.Context, u *futago.JobUnit) (list []string) 
 }
 
 // textDoubts warns of the texts of a unit that is about to replace the stored one.
-func (s service) textDoubts(ctx context.Context, u *futago.JobUnit) []string {
+func (s backend) textDoubts(ctx context.Context, u *futago.JobUnit) []string {
 	stored, _ := s.sealedUnit(ctx, u.ID) // a new unit has none
 	x, err := s.Repository(ctx)
 	if err != nil {
@@ -84,7 +84,7 @@ func eachPlace(j *futago.Job, f func(job *futago.Job, at futago.FacilityID)) {
 }
 
 // doubtOf says what is wrong with a place for jobs, "" for nothing.
-func doubtOf(x *repository.Index, at futago.FacilityID, served func(futago.FacilityID) bool) string {
+func doubtOf(x *node.Index, at futago.FacilityID, served func(futago.FacilityID) bool) string {
 	n, node := x.Node(at)
 	_, scope := x.Scope(at)
 	nodes := slices.DeleteFunc(slices.Clone(x.Nodes(at)), func(id futago.FacilityID) bool {

@@ -17,7 +17,7 @@ const drillDelay = 200 * time.Millisecond
 
 // Drill strikes this leader. What kills or freezes its process is its controller, which
 // heeds nobody else.
-func (s service) Drill(ctx context.Context, a httpapi.Actor, kind futago.DrillKind, force bool) (d futago.Drill, err error) {
+func (s backend) Drill(ctx context.Context, a httpapi.Actor, kind futago.DrillKind, force bool) (d futago.Drill, err error) {
 	m := s.m
 	if !m.acting() {
 		id, api := s.Leader()
@@ -53,11 +53,11 @@ func (m *Manager) strike(ctx context.Context, kind futago.DrillKind, by string) 
 	if kind == futago.DrillPlanned {
 		return m.transferLeadership(ctx, gift{Cause: futago.CausePlanned, Detail: "drill by " + by, Drill: true})
 	}
-	return m.tether.conn.Send(control.Message{Drill: &control.Drill{Kind: kind, By: by}})
+	return m.tether.conn.Send(controllerlink.Message{Drill: &controllerlink.Drill{Kind: kind, By: by}})
 }
 
 // mayDrill refuses a drill that could become a failure.
-func (s service) mayDrill(ctx context.Context, force bool) error {
+func (s backend) mayDrill(ctx context.Context, force bool) error {
 	st := s.m.status(ctx)
 	if len(st.Maintenance) > 0 {
 		return futago.Errorf(futago.CodeConflict, "%s", st.Maintenance[0]).WithAction("end that first: futago maintenance off --member %s", st.Maintenance[0].Member)

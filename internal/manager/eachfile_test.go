@@ -55,7 +55,7 @@ func TestManager_EachFileDamaged(t *testing.T) {
 
 // complaint starts a manager and returns why it cannot take part, or "" once it does.
 func (s *site) complaint(id futago.MemberID) (said string) {
-	if _, err := cluster.OpenShared(s.dir(id)); err != nil {
+	if _, err := member.OpenShared(s.dir(id)); err != nil {
 		return err.Error()
 	}
 	s.start(id)

@@ -44,7 +44,7 @@ func (m *Manager) apiAddresses() (out []string) {
 	return out
 }
 
-func (s service) IssueAgentToken(ctx context.Context, t futago.AgentToken) (_ string, err error) {
+func (s backend) IssueAgentToken(ctx context.Context, t futago.AgentToken) (_ string, err error) {
 	if t.ID, err = s.m.services.Agents.StoreToken(ctx, t); err != nil {
 		return "", err
 	}
@@ -55,7 +55,7 @@ func (s service) IssueAgentToken(ctx context.Context, t futago.AgentToken) (_ st
 	return enrol.Token{Managers: agentAddresses(ctx, s.m), Pin: s.m.dir.Keys().Pin(), Grant: grant, CASum: fmt.Sprintf("%x", sha256.Sum256(s.m.dir.Keys().CACertPEM()))}.Encode()
 }
 
-func (s service) EnrolAgent(ctx context.Context, e futago.Enrolment) (futago.Enrolled, error) {
+func (s backend) EnrolAgent(ctx context.Context, e futago.Enrolment) (futago.Enrolled, error) {
 	now := s.m.now()
 	t, err := enrol.Parse(e.Token)
 	if err != nil {
@@ -65,7 +65,7 @@ func (s service) EnrolAgent(ctx context.Context, e futago.Enrolment) (futago.Enr
 	if err != nil {
 		return futago.Enrolled{}, err
 	}
-	key, err := cluster.ParseAgentKey(e.CSR)
+	key, err := member.ParseAgentKey(e.CSR)
 	if err != nil {
 		return futago.Enrolled{}, err
 	}
@@ -85,8 +85,8 @@ func (s service) EnrolAgent(ctx context.Context, e futago.Enrolment) (futago.Enr
 	})
 }
 
-func (s service) RenewAgent(ctx context.Context, a futago.Agent, e futago.Enrolment) (futago.Enrolled, error) {
-	key, err := cluster.ParseAgentKey(e.CSR)
+func (s backend) RenewAgent(ctx context.Context, a futago.Agent, e futago.Enrolment) (futago.Enrolled, error) {
+	key, err := member.ParseAgentKey(e.CSR)
 	if err != nil {
 		return futago.Enrolled{}, err
 	}
@@ -95,7 +95,7 @@ func (s service) RenewAgent(ctx context.Context, a futago.Agent, e futago.Enrolm
 
 // certify records an agent and signs its certificate. One that asks again and again makes an
 // entry of the log a day.
-func (s service) certify(ctx context.Context, key cluster.AgentKey, token *futago.AgentToken, a futago.Agent) (out futago.Enrolled, err error) {
+func (s backend) certify(ctx context.Context, key member.AgentKey, token *futago.AgentToken, a futago.Agent) (out futago.Enrolled, err error) {
 	now := s.m.now()
 	if until := now.AddDate(agentYears, 0, 0).UTC().Truncate(time.Second); until.Sub(a.ExpiresAt) > 24*time.Hour {
 		a.ExpiresAt = until

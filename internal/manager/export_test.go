@@ -21,7 +21,7 @@ import (
 func (m *Manager) RecordSwitch(s futago.Switch) { m.recordSwitch(s) }
 
 // ShowSwitches sends a controller the failovers that it counts, until ctx ends.
-func (m *Manager) ShowSwitches(ctx context.Context, controller *control.Conn) {
+func (m *Manager) ShowSwitches(ctx context.Context, controller *controllerlink.Conn) {
 	newTether(m, controller).showSwitches(ctx)
 }
 
@@ -29,11 +29,11 @@ func (m *Manager) ShowSwitches(ctx context.Context, controller *control.Conn) {
 func (m *Manager) Abandoned(ctx context.Context, lives <-chan struct{}) { m.abandoned(ctx, lives) }
 
 // Orders is what the log has for agents.
-func (m *Manager) Orders() agents.Runs { return orders{service{m}} }
+func (m *Manager) Orders() agents.Runs { return orders{backend{m}} }
 
 // AgentFacilities has the host of an agent registered, and returns what it serves then.
 func (m *Manager) AgentFacilities(ctx context.Context, p futago.AgentPoll) (served []futago.FacilityID, problem string, err error) {
-	_, err = service{m}.registerHost(ctx, p)
+	_, err = backend{m}.registerHost(ctx, p)
 	served, problem = roster{m}.Agent(p)
 	return served, problem, err
 }
@@ -49,7 +49,7 @@ func (m *Manager) TidyTransfers(ctx context.Context, before time.Time) error {
 
 // Propose brings an entry into the log, past the checks of the API.
 func (m *Manager) Propose(ctx context.Context, p command.Proposal) error {
-	return service{m}.propose(ctx, p, httpapi.Actor{Name: "eve", Local: true, Proposal: newProposalID()})
+	return backend{m}.propose(ctx, p, httpapi.Actor{Name: "eve", Local: true, Proposal: newProposalID()})
 }
 
 // GroupState is what the log has of a group.
@@ -76,7 +76,7 @@ func (m *Manager) InterruptTriggers(ctx context.Context) (armed []string, nodes 
 	}
 	s := triggerrunner.New(m.taskEnv(), m.jobScheduler(), m.agents.News)
 	interrupted := *ses.replica
-	interrupted.Repository = func(context.Context) (*repository.Index, error) { return nil, context.Canceled }
+	interrupted.Repository = func(context.Context) (*node.Index, error) { return nil, context.Canceled }
 	if _, _, err := s.Load(ctx, &interrupted); err == nil {
 		return nil, 0, errors.New("it was not interrupted")
 	}
@@ -99,7 +99,7 @@ func (m *Manager) Reseal(ctx context.Context) ([]futago.JobUnit, []futago.Trigge
 func (m *Manager) Store(ctx context.Context, e access.Entry, docs ...record.Doc) error {
 	m.trail.Add(e)
 	for len(docs) > 0 {
-		editor, err := m.services.Editor(subject.Actor{Name: "eve", Local: true, Proposal: newProposalID()})
+		editor, err := m.services.Editor(service.Actor{Name: "eve", Local: true, Proposal: newProposalID()})
 		if err != nil {
 			return err
 		}
@@ -127,7 +127,7 @@ func (m *Manager) Stored(ctx context.Context, class, name string) ([]byte, error
 
 // OrderInClear orders a run as a release before 0.7.0 did, without sealing its secrets.
 func (m *Manager) OrderInClear(ctx context.Context, b futago.RunBatch, node futago.FacilityID) error {
-	return service{m}.propose(ctx, &command.OrderRuns{Batch: b, Nodes: []futago.FacilityID{node}}, httpapi.Actor{Name: "test", Proposal: newProposalID()})
+	return backend{m}.propose(ctx, &command.OrderRuns{Batch: b, Nodes: []futago.FacilityID{node}}, httpapi.Actor{Name: "test", Proposal: newProposalID()})
 }
 
 // EndWithOutput stores output that no agent has masked.

@@ -38,10 +38,10 @@ func TestControllerCountsOnlyMovesOfLeadership(t *testing.T) {
 		})
 	}
 
-	controller, file, err := control.Pair()
+	controller, file, err := controllerlink.Pair()
 	s.must(err)
 	defer controller.Close()
-	link, err := control.Open(file)
+	link, err := controllerlink.Open(file)
 	s.must(err)
 	var sender sync.WaitGroup
 	defer sender.Wait()

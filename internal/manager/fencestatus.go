@@ -50,13 +50,13 @@ func (v fenceView) assess(required bool) (fatal, lesser []*futago.Fact) {
 	for _, h := range v {
 		switch works, problems := h.Assess(); {
 		case h.Waiting != "":
-			fatal = append(fatal, finding.Beside(h.Waiting, h.WaitingFact))
+			fatal = append(fatal, clusterfact.Beside(h.Waiting, h.WaitingFact))
 		case works:
 			lesser = append(lesser, problems...)
 		case len(h.Devices) > 0:
 			fatal = append(fatal, problems...)
 		case required && h.Problem == "":
-			fatal = append(fatal, finding.FenceMissing.New(h.Host))
+			fatal = append(fatal, clusterfact.FenceMissing.New(h.Host))
 		}
 	}
 	return fatal, lesser
@@ -73,7 +73,7 @@ func (v fenceView) describe(st *futago.ClusterStatus) {
 		st.ThirdVote.Problem = fact.Text(st.ThirdVote.ProblemFact)
 		fatal = nil
 	}
-	finding.Add(st, append(fatal, lesser...)...)
+	clusterfact.Add(st, append(fatal, lesser...)...)
 	for _, h := range v {
 		if works, _ := h.Assess(); broken && works && h.Waiting == "" {
 			st.ThirdVote.OnlyFencer = h.Host.Peer()
@@ -89,7 +89,7 @@ func (v fenceView) describe(st *futago.ClusterStatus) {
 			}
 			if d.State == fence.Healthy && d.DrilledAt.IsZero() {
 				st.UntestedFenceDevices = append(st.UntestedFenceDevices, d.Name)
-				finding.Add(st, finding.FenceUntested.New(d.Name, h.Host, h.Host.Peer()))
+				clusterfact.Add(st, clusterfact.FenceUntested.New(d.Name, h.Host, h.Host.Peer()))
 			}
 		}
 	}
@@ -154,7 +154,7 @@ func (s fenceService) Drill(ctx context.Context, by, device string, force bool) 
 			return s.drillNode(ctx, by, d, force)
 		}
 	}
-	if err := service(s).mayDrill(ctx, force); err != nil {
+	if err := backend(s).mayDrill(ctx, force); err != nil {
 		return r, err
 	}
 	if err := drillInterrupts(s.m.status(ctx).Groups, s.m.node.Member.Peer()); err != nil && !force {

@@ -31,7 +31,7 @@ const (
 
 // FollowRun implements [httpapi.RunBackend]. Output comes to the leader alone, so that a
 // standby has it from there.
-func (s service) FollowRun(ctx context.Context, name string, from futago.OutputPlace, take func(futago.RunNews) error) error {
+func (s backend) FollowRun(ctx context.Context, name string, from futago.OutputPlace, take func(futago.RunNews) error) error {
 	ses, err := s.m.session()
 	if err != nil {
 		return err
@@ -45,13 +45,13 @@ func (s service) FollowRun(ctx context.Context, name string, from futago.OutputP
 			"run": {name}, "stdout": {strconv.FormatUint(from.Stdout, 10)}, "stderr": {strconv.FormatUint(from.Stderr, 10)},
 		}.Encode(), take)
 	}
-	f := runFollower{service: s, name: name, place: from, take: take, finder: runsecrets.Finder{Replica: ses.replica}}
+	f := runFollower{backend: s, name: name, place: from, take: take, finder: runsecrets.Finder{Replica: ses.replica}}
 	return s.ofLeader(f.run(ctx))
 }
 
 // runFollower follows one run at the leader.
 type runFollower struct {
-	service
+	backend
 	name  string
 	place futago.OutputPlace // what take has had
 	told  futago.RunState
@@ -241,9 +241,9 @@ func (m *Manager) answerOutput(w http.ResponseWriter, r *http.Request) {
 	var errs [2]error
 	from.Stdout, errs[0] = strconv.ParseUint(q.Get("stdout"), 10, 64)
 	from.Stderr, errs[1] = strconv.ParseUint(q.Get("stderr"), 10, 64)
-	err := cmp.Or(errs[0], errs[1], service{m}.leads())
+	err := cmp.Or(errs[0], errs[1], backend{m}.leads())
 	if err == nil {
-		err = service{m}.FollowRun(r.Context(), q.Get("run"), from, func(n futago.RunNews) error { return tell(peerNews{RunNews: n}) })
+		err = backend{m}.FollowRun(r.Context(), q.Get("run"), from, func(n futago.RunNews) error { return tell(peerNews{RunNews: n}) })
 	}
 	if err != nil {
 		_ = tell(peerNews{Error: link.ErrorOf(err)}) // the asker sees a broken answer

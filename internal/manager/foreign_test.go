@@ -20,7 +20,7 @@ func TestManager_AnotherCluster(t *testing.T) {
 	t.Parallel()
 	s := newPair(t)
 	s.mustStop(futago.MemberA)
-	other := newSite(t, cluster.ThirdVoteManager)
+	other := newSite(t, member.ThirdVoteManager)
 	other.hosts[futago.MemberA] = s.hosts[futago.MemberA]
 	r := other.start(futago.MemberA)
 	s.awaitWord(futago.MemberB, futago.RedundancyNoSpare, "manager a does not answer", "does not belong to this cluster")
@@ -41,7 +41,7 @@ func TestManager_Copy(t *testing.T) {
 	tier.Lab(t)
 	t.Parallel()
 	s := newPair(t)
-	other := newSite(t, cluster.ThirdVoteManager)
+	other := newSite(t, member.ThirdVoteManager)
 	s.must(os.RemoveAll(other.dir(futago.MemberA)))
 	s.mustStop(futago.MemberA) // a copy of files in use might be damaged
 	s.must(os.CopyFS(other.dir(futago.MemberA), onlyFiles{os.DirFS(s.dir(futago.MemberA))}))

@@ -19,7 +19,7 @@ import (
 func TestFormRequests(t *testing.T) {
 	tier.Lab(t)
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	s.spawnPair()
 	admin := s.awaitRecords(s.leader(futago.MemberA))
 	admin.do(200, "PUT", "roles/few", `{"name":"few","permissions":{"channels":"operate"}}`)

@@ -18,7 +18,7 @@ func (m *Manager) initialDocuments() (record.Batch, error) {
 	return catalog.Initial(free)
 }
 
-// AwaitFounding implements [subject.Cluster].
+// AwaitFounding implements [service.Cluster].
 func (s clusterService) AwaitFounding(ctx context.Context) error {
 	ses, err := s.m.session()
 	if err != nil {
@@ -30,7 +30,7 @@ func (s clusterService) AwaitFounding(ctx context.Context) error {
 		return nil
 	}
 	if _, known := ses.raft.Leader(); known {
-		return finding.Starting.Error(futago.CodeUnavailable)
+		return clusterfact.Starting.Error(futago.CodeUnavailable)
 	}
 	return futago.Errorf(futago.CodeUnavailable, "there is no leader").WithAction("see futago status for what is missing")
 }

@@ -58,7 +58,7 @@ func (s *site) pruning(dir string) (changes []configdir.Change) {
 // Every export of an untouched cluster is the same, from the first answer of each manager on.
 func TestFounding_FirstExportIsComplete(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	s.start(futago.MemberA)
 	dir, first := s.firstExport(futago.MemberA)
 	s.join(futago.MemberA, futago.MemberB)
@@ -91,7 +91,7 @@ func TestFounding_FirstExportIsComplete(t *testing.T) {
 // With a third manager, a has no leader until b joins, so the test decides how long the cluster is new.
 func TestFounding_BeforeTheFirstLeader(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteManager)
+	s := newSite(t, member.ThirdVoteManager)
 	s.start(futago.MemberA)
 	s.awaitWord(futago.MemberA, futago.RedundancyStoppedSafe, "futago token join --member b")
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)

@@ -73,7 +73,7 @@ func (s *site) free(id futago.MemberID) {
 // smallPair is a pair whose b has a small disk and leads.
 func smallPair(t *testing.T, minFree config.ByteSize) *site {
 	t.Helper()
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	s.smallDisk(futago.MemberB, 96)
 	s.change = func(id futago.MemberID, c *config.Config) {
 		if id == futago.MemberB {

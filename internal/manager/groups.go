@@ -21,7 +21,7 @@ import (
 )
 
 // Groups implements [httpapi.GroupBackend]. The managers' own comes first.
-func (s service) Groups(ctx context.Context) ([]futago.GroupStatus, error) {
+func (s backend) Groups(ctx context.Context) ([]futago.GroupStatus, error) {
 	var st futago.ClusterStatus
 	var asked sync.WaitGroup
 	asked.Go(func() { st = s.m.members(ctx) }) // which takes a second when one does not answer
@@ -35,7 +35,7 @@ func (s service) Groups(ctx context.Context) ([]futago.GroupStatus, error) {
 
 // definedGroups are those that people have made. What the hosts say is the leader's to know:
 // without one there is only what the log has.
-func (s service) definedGroups(ctx context.Context) (list []futago.GroupStatus, err error) {
+func (s backend) definedGroups(ctx context.Context) (list []futago.GroupStatus, err error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -48,12 +48,12 @@ func (s service) definedGroups(ctx context.Context) (list []futago.GroupStatus, 
 	for i := 0; unheard != nil && i < len(list); i++ {
 		list[i].ProblemFact = groupfact.HostsUnknown.New(fact.Of(unheard))
 		list[i].Problem = fact.Text(list[i].ProblemFact)
-		groups.Describe(&list[i])
+		placement.Describe(&list[i])
 	}
 	return list, err
 }
 
-func (s service) Group(ctx context.Context, name string) (g futago.Group, err error) {
+func (s backend) Group(ctx context.Context, name string) (g futago.Group, err error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return g, err
@@ -71,11 +71,11 @@ func isOwn(name string, err error) bool {
 	return name == futago.ManagersGroup && futago.CodeOf(err) == futago.CodeNotFound
 }
 
-func (s service) PutGroup(ctx context.Context, a httpapi.Actor, g futago.Group) error {
+func (s backend) PutGroup(ctx context.Context, a httpapi.Actor, g futago.Group) error {
 	return setObjects(ctx, s, a, kinds.Groups, given(g))
 }
 
-func (s service) DeleteGroup(ctx context.Context, a httpapi.Actor, name string) error {
+func (s backend) DeleteGroup(ctx context.Context, a httpapi.Actor, name string) error {
 	err := removeObject(ctx, s, a, kinds.Groups, name)
 	if isOwn(name, err) {
 		return errBuiltIn("deleted")
@@ -84,7 +84,7 @@ func (s service) DeleteGroup(ctx context.Context, a httpapi.Actor, name string) 
 }
 
 // OperateGroup implements [httpapi.GroupBackend].
-func (s service) OperateGroup(ctx context.Context, a httpapi.Actor, name string, w futago.GroupWord) error {
+func (s backend) OperateGroup(ctx context.Context, a httpapi.Actor, name string, w futago.GroupWord) error {
 	confirmed, err := s.confirmOff(ctx, a, name, w)
 	if err != nil {
 		return err
@@ -105,15 +105,15 @@ func (s service) OperateGroup(ctx context.Context, a httpapi.Actor, name string,
 		g = pair.Resolve(g)
 		if w.Verb == futago.GroupVerbStop {
 			hosts, err := ses.groupHosts(ctx)
-			if err := cmp.Or(err, groups.RefuseStop(&g, &state, hosts)); err != nil {
+			if err := cmp.Or(err, placement.RefuseStop(&g, &state, hosts)); err != nil {
 				return nil, err
 			}
 		}
 		current := ses.machine.Version() >= clusterversion.V6
 		state.Awaits = state.Awaits && current // an older apply would keep the wait after a stop
-		next, err := groups.Operate(g, state, w, a.Name, s.m.now())
+		next, err := placement.Operate(g, state, w, a.Name, s.m.now())
 		if current {
-			next = groups.ObserveBeforeRelease(state, next)
+			next = placement.ObserveBeforeRelease(state, next)
 		}
 		report := groupfact.Report.New(name, next.WhyFact)
 		return &command.StepGroup{State: next, Reports: []string{next.Why}, Facts: []*futago.Fact{report}}, err
@@ -132,7 +132,7 @@ var errNotAwaited = errors.New("no group waits for that host")
 
 // confirmOff ends the waits of all groups for a host that a lost history has left behind, if a
 // release confirms that it is off. It reports whether there was such a wait.
-func (s service) confirmOff(ctx context.Context, a httpapi.Actor, group string, w futago.GroupWord) (confirmed bool, _ error) {
+func (s backend) confirmOff(ctx context.Context, a httpapi.Actor, group string, w futago.GroupWord) (confirmed bool, _ error) {
 	if w.Verb != "release" || w.Host == "" {
 		return false, nil
 	}
@@ -160,7 +160,7 @@ func endWaitFor(ctx context.Context, ses *session, group string, off futago.Memb
 		return nil, err
 	}
 	for _, h := range list {
-		next, awaited := groups.ConfirmOff(h, off)
+		next, awaited := placement.ConfirmOff(h, off)
 		if awaited && h.Pair == g.Pair {
 			why := groupfact.HostConfirmedOff.New(by)
 			return &command.StepGroupHost{State: next, Reports: []string{fact.Text(why)}, Facts: []*futago.Fact{groupfact.HostReport.New(off, why)}}, nil
@@ -170,7 +170,7 @@ func endWaitFor(ctx context.Context, ses *session, group string, off futago.Memb
 }
 
 // GroupHosts implements [httpapi.GroupBackend].
-func (s service) GroupHosts(ctx context.Context) ([]futago.GroupHostState, error) {
+func (s backend) GroupHosts(ctx context.Context) ([]futago.GroupHostState, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -194,7 +194,7 @@ func (s *session) groupHosts(ctx context.Context) ([]futago.GroupHostState, erro
 }
 
 // OperateGroupHost implements [httpapi.GroupBackend].
-func (s service) OperateGroupHost(ctx context.Context, a httpapi.Actor, id futago.MemberID, w futago.GroupHostWord) error {
+func (s backend) OperateGroupHost(ctx context.Context, a httpapi.Actor, id futago.MemberID, w futago.GroupHostWord) error {
 	return s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
 		list, err := ses.groupHosts(ctx)
 		if err != nil {
@@ -222,7 +222,7 @@ func (s service) OperateGroupHost(ctx context.Context, a httpapi.Actor, id futag
 
 // stepOn proposes the step that next makes of the present state, and anew while others take
 // steps meanwhile. A request that is repeated gets the answer that it got.
-func (s service) stepOn(ctx context.Context, a httpapi.Actor, next func(context.Context, *session) (command.Proposal, error)) error {
+func (s backend) stepOn(ctx context.Context, a httpapi.Actor, next func(context.Context, *session) (command.Proposal, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	for try := byte(0); ; try++ {

@@ -28,7 +28,7 @@ type runner struct {
 	done   sync.WaitGroup
 
 	mu     sync.Mutex // guards what follows
-	tenure groups.Tenure
+	tenure placement.Tenure
 	on     map[string]futago.GroupOnHost
 	ended  int // how often its tenure has
 }
@@ -68,10 +68,10 @@ func (r *runner) end() {
 	r.done.Wait()
 }
 
-func (r *runner) obey(o futago.GroupOrders, sent control.Instant, err error) {
+func (r *runner) obey(o futago.GroupOrders, sent controllerlink.Instant, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if until := r.tenure.Until(); until != 0 && control.Now() > until {
+	if until := r.tenure.Until(); until != 0 && controllerlink.Now() > until {
 		r.ended++
 	}
 	if err != nil || !r.tenure.Answered(sent, o) {
@@ -89,7 +89,7 @@ func (r *runner) obey(o futago.GroupOrders, sent control.Instant, err error) {
 func (r *runner) runs(group string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.on[group].Phase == futago.GroupRunning && control.Now() < r.tenure.Until()
+	return r.on[group].Phase == futago.GroupRunning && controllerlink.Now() < r.tenure.Until()
 }
 
 // manager is the one of a host.

@@ -23,8 +23,8 @@ func (m *Manager) placeGroups(ctx context.Context, st *futago.ClusterStatus) {
 	if _, err := m.session(); err != nil {
 		return // this member's own state says why
 	}
-	list, groupsErr := service{m}.definedGroups(ctx)
-	hosts, hostsErr := service{m}.GroupHosts(ctx)
+	list, groupsErr := backend{m}.definedGroups(ctx)
+	hosts, hostsErr := backend{m}.GroupHosts(ctx)
 	describeGroups(st, list, hosts, cmp.Or(groupsErr, hostsErr))
 }
 
@@ -32,7 +32,7 @@ func (m *Manager) placeGroups(ctx context.Context, st *futago.ClusterStatus) {
 func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts []futago.GroupHostState, readErr error) {
 	if readErr != nil {
 		st.GroupsUnknown = "cannot read the failover groups: " + readErr.Error()
-		finding.AdviseText(st, st.GroupsUnknown)
+		clusterfact.AdviseText(st, st.GroupsUnknown)
 	}
 	for i := range list {
 		g := &list[i]
@@ -44,20 +44,20 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 			if on.Unfit != "" && on.Host != place.Host && g.State.Wanted {
 				place.UnfitFact = groupfact.CannotTakeOver.New(on.Host, g.Name, on.UnfitFact)
 				place.Unfit = fact.Text(place.UnfitFact)
-				finding.Advise(st, place.UnfitFact)
+				clusterfact.Advise(st, place.UnfitFact)
 			}
 			adviseOfSurvey(st, on)
 		}
 		st.Groups = append(st.Groups, place)
 		if g.State.Held && !g.State.DefinitionLost { // that has other advice
-			finding.Advise(st, groupfact.IsHeld.New(g.Name))
+			clusterfact.Advise(st, groupfact.IsHeld.New(g.Name))
 		}
 		if len(g.State.Paused) > 0 {
-			finding.Advise(st, groupfact.HasPaused.New(g.Name))
+			clusterfact.Advise(st, groupfact.HasPaused.New(g.Name))
 		}
 		adviseOfPausedCommands(st, g)
 		if bad := groupdef.BadVerdict(g); bad != nil {
-			finding.Advise(st, groupfact.Report.New(g.Name, bad))
+			clusterfact.Advise(st, groupfact.Report.New(g.Name, bad))
 		}
 	}
 	for _, work := range groupdef.ActiveMaintenance(st.Maintenance, hosts, st.Now) {
@@ -68,11 +68,11 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 	adviseOfDuplicates(st, list)
 	unlinked := coordinator.Unlinked(list)
 	for _, h := range slices.Sorted(maps.Keys(unlinked)) {
-		finding.Advise(st, unlinked[h])
+		clusterfact.Advise(st, unlinked[h])
 	}
 	for _, h := range hosts {
 		if h.Maintenance != nil && h.Maintenance.Active(st.Now) {
-			finding.Advise(st, groupfact.HostReport.New(h.Host, nodeMaintained(h.Maintenance)))
+			clusterfact.Advise(st, groupfact.HostReport.New(h.Host, nodeMaintained(h.Maintenance)))
 		}
 		if h.Barred {
 			h.WhyFact = groupfact.OfBar(h.Why, h.WhyFact)
@@ -86,7 +86,7 @@ func adviseOfPausedCommands(st *futago.ClusterStatus, g *futago.GroupStatus) {
 	on, _ := g.There()
 	paused := groupdef.PausedCommands(&on.GroupOnHost)
 	if paused != nil {
-		finding.Advise(st, groupfact.Report.New(g.Name, groupfact.CommandPaused.New(on.Host, strings.Join(paused, ", "))))
+		clusterfact.Advise(st, groupfact.Report.New(g.Name, groupfact.CommandPaused.New(on.Host, strings.Join(paused, ", "))))
 	}
 }
 
@@ -94,11 +94,11 @@ func adviseOfPausedCommands(st *futago.ClusterStatus, g *futago.GroupStatus) {
 func adviseOfEvacuation(st *futago.ClusterStatus, host futago.MemberID, list []futago.GroupStatus) {
 	e := groupdef.Evacuate(host, groupdef.IsOnlyManager(st, host), list)
 	if e.Empty && len(e.Groups) > 0 {
-		finding.Advise(st, groupfact.HostEmpty.New(host))
+		clusterfact.Advise(st, groupfact.HostEmpty.New(host))
 	}
 	for _, g := range e.Groups {
 		if g.State != groupdef.Moved {
-			finding.Advise(st, groupfact.HostNotEmpty.New(host, g.Fact))
+			clusterfact.Advise(st, groupfact.HostNotEmpty.New(host, g.Fact))
 		}
 	}
 }
@@ -114,7 +114,7 @@ func adviseOfDuplicates(st *futago.ClusterStatus, list []futago.GroupStatus) {
 		both := [2]string{d.Group, d.Other}
 		if !named[both] {
 			named[both] = true
-			finding.Advise(st, groupfact.TwoOwners.New(d.Group, d.Other, d.Thing.Fact()))
+			clusterfact.Advise(st, groupfact.TwoOwners.New(d.Group, d.Other, d.Thing.Fact()))
 		}
 	}
 }
@@ -123,10 +123,10 @@ func adviseOfDuplicates(st *futago.ClusterStatus, list []futago.GroupStatus) {
 func adviseOfSurvey(st *futago.ClusterStatus, on futago.GroupOnHostStatus) {
 	for _, a := range on.Survey.Answers {
 		if a.Presence == futago.PresenceUnknown {
-			finding.Advise(st, groupfact.Report.New(on.Group, groupfact.CannotTell.New(on.Host, a.Resource, a.Cause)))
+			clusterfact.Advise(st, groupfact.Report.New(on.Group, groupfact.CannotTell.New(on.Host, a.Resource, a.Cause)))
 		}
 		if a.Warning != nil {
-			finding.Advise(st, groupfact.Report.New(on.Group, groupfact.OnHost.New(on.Host, a.Warning)))
+			clusterfact.Advise(st, groupfact.Report.New(on.Group, groupfact.OnHost.New(on.Host, a.Warning)))
 		}
 	}
 }
@@ -146,7 +146,7 @@ func quorumOf(m *Manager) groupdef.Quorum {
 		return groupdef.BothManagers
 	}
 	// With the other kinds of third vote, the other manager can take over without this log.
-	arbitrated := kind == string(cluster.ThirdVoteRegister) && address != ""
+	arbitrated := kind == string(member.ThirdVoteRegister) && address != ""
 	if register && vote.Solo && arbitrated {
 		return groupdef.LastManager
 	}

@@ -56,7 +56,7 @@ func settingFindings(answers map[futago.MemberID]answer) (found []*futago.Fact) 
 		for _, key := range slices.Sorted(maps.Keys(first)) {
 			value, reported := answers[id].local.Settings[key]
 			if reported && value != first[key] {
-				found = append(found, finding.SettingDiffers.New(key, futago.MemberA, first[key], id, value))
+				found = append(found, clusterfact.SettingDiffers.New(key, futago.MemberA, first[key], id, value))
 			}
 		}
 	}

@@ -28,7 +28,7 @@ func (m *Manager) reportGuests(ctx context.Context, h guests.Host, r guest.Repor
 }
 
 // reportAgentGuests takes the report of an agent on a hypervisor.
-func reportAgentGuests(ctx context.Context, s service, a futago.Agent, r guest.Report) (guest.Reply, error) {
+func reportAgentGuests(ctx context.Context, s backend, a futago.Agent, r guest.Report) (guest.Reply, error) {
 	nodes, _, err := s.m.agents.Monitored().Served(a)
 	if err != nil {
 		return guest.Reply{}, s.ofLeader(err)

@@ -45,7 +45,7 @@ func fakeGuest(t *testing.T, socket string) {
 
 func TestGuests(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister).steadyPair()
+	s := newSite(t, member.ThirdVoteRegister).steadyPair()
 	at := s.leader(futago.MemberA)
 	admin := s.awaitRecords(at)
 	cfg, start := s.enrolMonitored(t, at)

@@ -45,8 +45,8 @@ func TestManager_PanicInApply(t *testing.T) {
 	applyfault.Hook.Store(nil)
 	s.send("meanwhile", futago.MemberA)
 	s.must(repair.Mend(t.Context(), repair.Options{
-		Config: s.config(futago.MemberB), Limit: time.Minute, Show: func(p recovery.Plan) { t.Log(p.Found) },
-		Step: func(recovery.Step) {}, Confirm: func(recovery.Plan, string) error { return nil },
+		Config: s.config(futago.MemberB), Limit: time.Minute, Show: func(p diagnosis.Plan) { t.Log(p.Found) },
+		Step: func(diagnosis.Step) {}, Confirm: func(diagnosis.Plan, string) error { return nil },
 	}))
 	for _, id := range both {
 		s.recorded(id, "meanwhile")

@@ -78,7 +78,7 @@ func (s *site) maintain(at, id futago.MemberID, until time.Time, force bool) err
 func TestManager_Maintenance(t *testing.T) {
 	tier.Lab(t)
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	// A leader that takes the other one for dead on a busy machine would be the
 	// only holder, and so the only one to come back alone.
 	s.change = func(_ futago.MemberID, c *config.Config) { c.Timing.Heartbeat = futago.Duration(time.Second) }

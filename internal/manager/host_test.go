@@ -33,7 +33,7 @@ func startInside(end *os.File, o manager.Options) (*inside, error) {
 	if err != nil {
 		return nil, err
 	}
-	if o.Control, err = control.Open(os.NewFile(uintptr(fd), "control")); err != nil {
+	if o.Control, err = controllerlink.Open(os.NewFile(uintptr(fd), "control")); err != nil {
 		return nil, err
 	}
 	ctx, stop := context.WithCancel(context.Background())
@@ -76,7 +76,7 @@ func (p *inside) failure() error {
 }
 
 func (p *inside) Exit() supervise.Exit {
-	e := supervise.Exit{At: control.Now()}
+	e := supervise.Exit{At: controllerlink.Now()}
 	if err := p.failure(); err != nil {
 		e.Status, e.LastLine = 1, err.Error()
 	}

@@ -20,11 +20,11 @@ func (j *judgement) sick() (found bool) {
 		j.find(fault)
 		found = true
 		if host == j.st.ReportedBy {
-			j.cutOff = fact.Is(fault, finding.NetworkFaulty)
+			j.cutOff = fact.Is(fault, clusterfact.NetworkFaulty)
 		}
 	}
 	if leader := j.st.Leader; leader != "" && j.healthier(leader.Peer(), leader) {
-		j.find(finding.UnhealthyLeader.New(leader, leader.Peer()))
+		j.find(clusterfact.UnhealthyLeader.New(leader, leader.Peer()))
 	}
 	return found
 }
@@ -60,7 +60,7 @@ func hasCheck(checks []futago.CheckStatus, name string) bool {
 func (j *judgement) sharedFaults() (found bool) {
 	shared := j.sharedChecks()
 	for _, c := range shared {
-		j.find(finding.SharedFault.New(c.Name, fact.Sentence(c.Detail)))
+		j.find(clusterfact.SharedFault.New(c.Name, fact.Sentence(c.Detail)))
 	}
 	return len(shared) > 0
 }
@@ -78,7 +78,7 @@ func (m *Manager) refuseUnhealthyStandby(ctx context.Context) error {
 	}
 	st, self := m.members(ctx), m.node.Member
 	if (&judgement{st: &st}).healthier(self, self.Peer()) {
-		return finding.UnhealthyStandby.Error(futago.CodeConflict, self.Peer())
+		return clusterfact.UnhealthyStandby.Error(futago.CodeConflict, self.Peer())
 	}
 	return nil
 }
@@ -103,18 +103,18 @@ func (j *judgement) hosts() {
 			// Each host has its own disk and interface, so their details may differ.
 			oneCause := (c.Name == selfcheck.Network || c.Name == selfcheck.Names) && j.isShared(c)
 			if c.State == futago.CheckFailing && !oneCause {
-				j.find(finding.CheckFails.New(c.Name, ms.Member, c.Since.Format("15:04:05 MST"), fact.Sentence(c.Detail)))
+				j.find(clusterfact.CheckFails.New(c.Name, ms.Member, c.Since.Format("15:04:05 MST"), fact.Sentence(c.Detail)))
 			}
 		}
 		for _, a := range h.Addresses {
 			if a.Problem != "" {
-				j.find(finding.FloatingFails.New(a.Address.Addr(), ms.Member, fact.Sentence(a.Problem)))
+				j.find(clusterfact.FloatingFails.New(a.Address.Addr(), ms.Member, fact.Sentence(a.Problem)))
 			}
 		}
 		for _, p := range h.Paths {
 			// When all are down, the other manager's absence says so.
 			if !p.Up && !p.Since.IsZero() && slices.ContainsFunc(h.Paths, up) {
-				j.find(finding.PathDown.New(ms.Member, p.Address, fact.Sentence(p.Problem)))
+				j.find(clusterfact.PathDown.New(ms.Member, p.Address, fact.Sentence(p.Problem)))
 			}
 		}
 	}
@@ -137,7 +137,7 @@ func (j *judgement) floating() (atRisk bool) {
 		for _, a := range j.st.Members[peer].Local.Host.Addresses {
 			if !slices.ContainsFunc(h.Addresses, func(own futago.AddressStatus) bool { return own.Address.Addr() == a.Address.Addr() }) {
 				atRisk = true
-				j.find(finding.FloatingDiffers.New(a.Address.Addr(), ms.Member))
+				j.find(clusterfact.FloatingDiffers.New(a.Address.Addr(), ms.Member))
 			}
 		}
 	}
@@ -154,7 +154,7 @@ func (j *judgement) controllersApart() (apart bool) {
 		mayWork := func(p futago.PathStatus) bool { return p.Up || p.Since.IsZero() || now.Sub(p.Since) < blockedAfter }
 		if len(paths) > 0 && !slices.ContainsFunc(paths, mayWork) {
 			apart = true
-			j.find(finding.ControllerBlocked.New(ms.Member, paths[0].Address))
+			j.find(clusterfact.ControllerBlocked.New(ms.Member, paths[0].Address))
 		}
 	}
 	return apart

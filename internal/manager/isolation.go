@@ -27,7 +27,7 @@ func (ownRegister) Close() error { return nil }
 // wants to use it.
 func (m *Manager) openOwnRegister() {
 	peer := m.node.Member.Peer()
-	if m.node.ThirdVote != cluster.ThirdVoteRegister || peer == "" {
+	if m.node.ThirdVote != member.ThirdVoteRegister || peer == "" {
 		return
 	}
 	r := &ownRegister{network: &isolation.Network{

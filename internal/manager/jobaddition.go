@@ -19,7 +19,7 @@ import (
 )
 
 // AddJob creates a unit and its trigger in one change. What exists with the same definition stays as it is.
-func (s objectService) AddJob(ctx context.Context, actor subject.Actor, add batch.Addition) (added batch.Added, _ error) {
+func (s objectService) AddJob(ctx context.Context, actor service.Actor, add batch.Addition) (added batch.Added, _ error) {
 	if add.IfBusy == batch.SkipIfBusy && add.Cron == "" {
 		return added, futago.Errorf(futago.CodeInvalid, "if_busy: skip needs a schedule")
 	}
@@ -48,7 +48,7 @@ func cronWarningsOf(t *futago.Trigger) []string {
 }
 
 // refuseOtherUnit fails if a unit's ID is taken by another definition.
-func (s service) refuseOtherUnit(ctx context.Context, u futago.JobUnit) error {
+func (s backend) refuseOtherUnit(ctx context.Context, u futago.JobUnit) error {
 	stored, err := s.sealedUnit(ctx, u.ID)
 	if futago.CodeOf(err) == futago.CodeNotFound {
 		return nil
@@ -62,7 +62,7 @@ func (s service) refuseOtherUnit(ctx context.Context, u futago.JobUnit) error {
 }
 
 // addTrigger has the addition's trigger set along with its unit, unless it exists, and notes its next start.
-func (s service) addTrigger(ctx context.Context, add *batch.Addition, added *batch.Added) error {
+func (s backend) addTrigger(ctx context.Context, add *batch.Addition, added *batch.Added) error {
 	request := resource.RequestOf(ctx)
 	request.Along = nil
 	t := add.Trigger()
@@ -107,7 +107,7 @@ func sameJSON[T futago.JobUnit | futago.Trigger](a, b T) bool {
 
 // failureRecipients returns the channels that would be notified if the added job failed on all its nodes.
 func (s objectService) failureRecipients(ctx context.Context, add *batch.Addition) ([]string, error) {
-	routes, errRoutes := subject.All(ctx, s, alert.Routes)
+	routes, errRoutes := service.All(ctx, s, alert.Routes)
 	nodes, err := s.released.Repository(ctx)
 	if err := cmp.Or(errRoutes, err); err != nil {
 		return nil, err

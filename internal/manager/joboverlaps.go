@@ -28,7 +28,7 @@ func (w *surroundings) checkSkipping(t *futago.Trigger) error {
 }
 
 // overlapWarnings names the triggers whose alone does not cover another trigger of their unit, once some are set.
-func (s service) overlapWarnings(ctx context.Context, w *surroundings, set []futago.Trigger) (list []string, _ error) {
+func (s backend) overlapWarnings(ctx context.Context, w *surroundings, set []futago.Trigger) (list []string, _ error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ func (s service) overlapWarnings(ctx context.Context, w *surroundings, set []fut
 			return other.Name != t.Name && sameWork && (isSet(t) || isSet(other))
 		})
 		if i >= 0 {
-			list = append(list, fact.Text(owed.AloneTrigger.New(t.Name, all[i].Name, t.Start.Unit)))
+			list = append(list, fact.Text(workfact.AloneTrigger.New(t.Name, all[i].Name, t.Start.Unit)))
 		}
 	}
 	return list, err

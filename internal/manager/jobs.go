@@ -25,7 +25,7 @@ import (
 	"github.com/futago/futago/store"
 )
 
-func (s service) JobUnits(ctx context.Context) (heads []futago.JobUnitHead, err error) {
+func (s backend) JobUnits(ctx context.Context) (heads []futago.JobUnitHead, err error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -37,7 +37,7 @@ func (s service) JobUnits(ctx context.Context) (heads []futago.JobUnitHead, err 
 	return heads, err
 }
 
-func (s service) JobUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, error) {
+func (s backend) JobUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, error) {
 	u, err := s.sealedUnit(ctx, id)
 	if err != nil {
 		return u, err
@@ -51,7 +51,7 @@ func (s service) JobUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, 
 	return u.WithSecrets(func(*futago.JobVariable) (string, error) { return futago.Masked, nil })
 }
 
-func (s service) sealedUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, error) {
+func (s backend) sealedUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.JobUnit{}, err
@@ -60,17 +60,17 @@ func (s service) sealedUnit(ctx context.Context, id futago.JobID) (futago.JobUni
 }
 
 // PutJobUnit implements [httpapi.JobBackend].
-func (s service) PutJobUnit(ctx context.Context, a httpapi.Actor, u futago.JobUnit) ([]string, error) {
+func (s backend) PutJobUnit(ctx context.Context, a httpapi.Actor, u futago.JobUnit) ([]string, error) {
 	return s.SetJobUnits(ctx, a, []futago.JobUnit{u})
 }
 
 // SetJobUnits sets units, all or none. They may start each other.
-func (s service) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago.JobUnit) ([]string, error) {
+func (s backend) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago.JobUnit) ([]string, error) {
 	return s.setUnits(ctx, a, list, func(context.Context) error { return nil })
 }
 
 // setUnits sets units and returns the warnings. first runs before each attempt, while no other change does.
-func (s service) setUnits(ctx context.Context, a httpapi.Actor, list []futago.JobUnit, first func(context.Context) error) (doubts []string, _ error) {
+func (s backend) setUnits(ctx context.Context, a httpapi.Actor, list []futago.JobUnit, first func(context.Context) error) (doubts []string, _ error) {
 	err := setObjects(ctx, s, a, kinds.JobUnits, func(ctx context.Context) (sealed []futago.JobUnit, _ error) {
 		doubts = nil
 		if err := first(ctx); err != nil {
@@ -117,7 +117,7 @@ func (s service) setUnits(ctx context.Context, a httpapi.Actor, list []futago.Jo
 }
 
 // prepareUnit validates a unit and seals its secrets.
-func (s service) prepareUnit(ctx context.Context, a httpapi.Actor, u futago.JobUnit, together []futago.JobUnit) (futago.JobUnit, error) {
+func (s backend) prepareUnit(ctx context.Context, a httpapi.Actor, u futago.JobUnit, together []futago.JobUnit) (futago.JobUnit, error) {
 	stored, err := s.sealedUnit(ctx, u.ID)
 	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
 		return u, err
@@ -155,14 +155,14 @@ func named(j *futago.Job, field func(*futago.Job) string) (names []string) {
 	return names
 }
 
-func (s service) DeleteJobUnit(ctx context.Context, a httpapi.Actor, id futago.JobID) error {
+func (s backend) DeleteJobUnit(ctx context.Context, a httpapi.Actor, id futago.JobID) error {
 	if err := s.checkBindingEdit(ctx, a, id); err != nil {
 		return err
 	}
 	return removeObject(ctx, s, a, kinds.JobUnits, string(id))
 }
 
-func (s service) JobQueues(ctx context.Context) ([]futago.JobQueue, error) {
+func (s backend) JobQueues(ctx context.Context) ([]futago.JobQueue, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -170,16 +170,16 @@ func (s service) JobQueues(ctx context.Context) ([]futago.JobQueue, error) {
 	return ses.store.JobQueues(ctx)
 }
 
-func (s service) PutJobQueue(ctx context.Context, a httpapi.Actor, q futago.JobQueue) error {
+func (s backend) PutJobQueue(ctx context.Context, a httpapi.Actor, q futago.JobQueue) error {
 	return setObjects(ctx, s, a, kinds.JobQueues, given(q))
 }
 
-func (s service) DeleteJobQueue(ctx context.Context, a httpapi.Actor, name string) error {
+func (s backend) DeleteJobQueue(ctx context.Context, a httpapi.Actor, name string) error {
 	return removeObject(ctx, s, a, kinds.JobQueues, name)
 }
 
 // PlanJobs implements [httpapi.JobBackend].
-func (s service) PlanJobs(ctx context.Context, start futago.JobStart, at time.Time) ([]futago.JobStep, error) {
+func (s backend) PlanJobs(ctx context.Context, start futago.JobStart, at time.Time) ([]futago.JobStep, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -211,7 +211,7 @@ func (s service) PlanJobs(ctx context.Context, start futago.JobStart, at time.Ti
 		return nil, err
 	}
 	w := planWorld{index: x, store: ses.store, ctx: ctx}
-	steps, err := jobs.Plan(&w, futago.JobSession{
+	steps, err := engine.Plan(&w, futago.JobSession{
 		ID: "plan", Unit: u, Job: start.Job, Given: manual.Variables, StartedAt: at, Trigger: manual.Cause,
 	}, calendars)
 	if w.err != nil {
@@ -223,9 +223,9 @@ func (s service) PlanJobs(ctx context.Context, start futago.JobStart, at time.Ti
 	return steps, err
 }
 
-// planWorld is the [jobs.World] as of the last commit, where nobody else is in a queue.
+// planWorld is the [engine.World] as of the last commit, where nobody else is in a queue.
 type planWorld struct {
-	index *repository.Index
+	index *node.Index
 	store *store.Store
 	ctx   context.Context //nolint:containedctx // the life of one plan
 	err   error
@@ -243,7 +243,7 @@ func (w *planWorld) Ended(unit, job futago.JobID, since time.Time) []futago.Sess
 	return ends
 }
 
-func (s service) Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error) {
+func (s backend) Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.SessionPage{}, err
@@ -264,7 +264,7 @@ func (s service) Sessions(ctx context.Context, q futago.SessionQuery) (futago.Se
 const agentPatience = 2 * time.Second
 
 // awaitsAgent reports whether nothing in a running session has begun, because its runs are not fetched.
-func (s service) awaitsAgent(ctx context.Context, ses *session, h *futago.SessionHead) (bool, error) {
+func (s backend) awaitsAgent(ctx context.Context, ses *session, h *futago.SessionHead) (bool, error) {
 	now := s.m.now()
 	if h.Whole.State != futago.JobRunning || !h.Whole.BeganAt.IsZero() || now.Sub(h.Whole.StartedAt) < agentPatience {
 		return false, nil
@@ -273,12 +273,12 @@ func (s service) awaitsAgent(ctx context.Context, ses *session, h *futago.Sessio
 	if err != nil {
 		return false, err
 	}
-	e := jobs.New(nil)
+	e := engine.New(nil)
 	e.Load(v.Start, v.Jobs, v.Runs)
 	return slices.ContainsFunc(e.Waits(now, h.ID), func(w futago.JobWait) bool { return w.Agent }), nil
 }
 
-func (s service) Session(ctx context.Context, id string) (d futago.SessionDetail, err error) {
+func (s backend) Session(ctx context.Context, id string) (d futago.SessionDetail, err error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return d, err
@@ -290,22 +290,22 @@ func (s service) Session(ctx context.Context, id string) (d futago.SessionDetail
 	if err := s.maskRuns(ctx, v.Runs); err != nil {
 		return d, err
 	}
-	return futago.SessionDetail{SessionStart: v.Start.Head(v.Number), Whole: jobs.Tree(s.m.now(), v.Start, v.Jobs, v.Runs)}, nil
+	return futago.SessionDetail{SessionStart: v.Start.Head(v.Number), Whole: engine.Tree(s.m.now(), v.Start, v.Jobs, v.Runs)}, nil
 }
 
 // StartSession implements [httpapi.JobBackend].
-func (s service) StartSession(ctx context.Context, a httpapi.Actor, start futago.JobStart) (id string, err error) {
-	started, err := s.m.services.Jobs.StartDays(ctx, subject.Actor(a), batch.BusinessDays{JobStart: start})
+func (s backend) StartSession(ctx context.Context, a httpapi.Actor, start futago.JobStart) (id string, err error) {
+	started, err := s.m.services.Jobs.StartDays(ctx, service.Actor(a), batch.BusinessDays{JobStart: start})
 	if err != nil {
 		return "", err
 	}
 	return started.Days[0].Session, nil
 }
 
-func (s service) OperateSession(ctx context.Context, a httpapi.Actor, op futago.JobOperation) error {
+func (s backend) OperateSession(ctx context.Context, a httpapi.Actor, op futago.JobOperation) error {
 	if err := s.checkBindingOperation(ctx, a, op); err != nil {
 		return err
 	}
-	_, err := s.m.services.Jobs.OperateSession(ctx, subject.Actor(a), op)
+	_, err := s.m.services.Jobs.OperateSession(ctx, service.Actor(a), op)
 	return err
 }

@@ -156,7 +156,7 @@ func TestSessions_OverASwitch(t *testing.T) {
 // TestJobs_UnknownNames: queues and calendars have to be there, and the answer says which job names them.
 func TestJobs_UnknownNames(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	s.start(futago.MemberA)
 	leader := s.leader(futago.MemberA)
 	s.must(s.putNode(leader, futago.Node{ID: "web1", Platform: futago.PlatformLinux}))

@@ -26,10 +26,10 @@ func judge(st *futago.ClusterStatus) {
 	j := &judgement{st: st}
 	differ := st.Equality.State == equalityDifferent
 	if differ {
-		j.find(finding.DatabasesDiffer.New(st.Equality.Index))
+		j.find(clusterfact.DatabasesDiffer.New(st.Equality.Index))
 	}
 	if st.Leader == "" {
-		j.find(finding.NoLeader.New(st.ReportedBy, st.ReportedBy.Peer()))
+		j.find(clusterfact.NoLeader.New(st.ReportedBy, st.ReportedBy.Peer()))
 	}
 	sick := j.sick()
 	managers, behind := j.members()
@@ -61,7 +61,7 @@ type judgement struct {
 }
 
 func (j *judgement) find(f *futago.Fact) {
-	finding.Add(j.st, f)
+	clusterfact.Add(j.st, f)
 }
 
 // members counts the managers that take part, and tells whether a member is behind.
@@ -75,27 +75,27 @@ func (j *judgement) members() (managers int, behind bool) {
 			}
 			if ms.Lag > caughtUp {
 				behind = true
-				j.find(finding.Behind.New(ms.Member, ms.Lag))
+				j.find(clusterfact.Behind.New(ms.Member, ms.Lag))
 			}
 		case third:
 			// Reported as the third vote.
 		case j.expected(ms):
 			work, _ := j.st.InMaintenance(ms.Member)
-			j.find(finding.Maintenance(work))
+			j.find(clusterfact.Maintenance(work))
 		case ms.Reachable:
-			j.find(finding.NotTakingPart.New(ms.Member, detail(ms.Local)))
+			j.find(clusterfact.NotTakingPart.New(ms.Member, detail(ms.Local)))
 		case j.st.ThirdVote.Address == single.Address:
-			j.find(finding.SingleHost.New())
+			j.find(clusterfact.SingleHost.New())
 		case ms.Address == "":
-			j.find(finding.NotJoined.New(ms.Member))
+			j.find(clusterfact.NotJoined.New(ms.Member))
 		case j.cutOff:
-			j.find(finding.OutOfReach.New(ms.Member))
+			j.find(clusterfact.OutOfReach.New(ms.Member))
 		case j.own().PeerRuns:
-			j.find(finding.ManagersApart.New(ms.Member, fact.Sentence(ms.Problem)))
+			j.find(clusterfact.ManagersApart.New(ms.Member, fact.Sentence(ms.Problem)))
 		case j.hostAnswers(ms.Member):
-			j.find(finding.ProcessSilent.New(ms.Member, fact.Sentence(ms.Problem)))
+			j.find(clusterfact.ProcessSilent.New(ms.Member, fact.Sentence(ms.Problem)))
 		default:
-			j.find(finding.ManagerSilent.New(ms.Member, fact.Sentence(ms.Problem)))
+			j.find(clusterfact.ManagerSilent.New(ms.Member, fact.Sentence(ms.Problem)))
 		}
 	}
 	return managers, behind
@@ -109,9 +109,9 @@ func (j *judgement) expected(ms futago.MemberStatus) bool {
 
 func detail(l futago.LocalStatus) *futago.Fact {
 	if l.Detail == "" {
-		return finding.InState.New(l.State)
+		return clusterfact.InState.New(l.State)
 	}
-	return finding.Beside(l.Detail, l.DetailFact)
+	return clusterfact.Beside(l.Detail, l.DetailFact)
 }
 
 // vote reports whether the third vote can be had.
@@ -120,14 +120,14 @@ func (j *judgement) vote() bool {
 	switch {
 	case v.Reachable:
 	case v.Kind == rule.Kind, v.CutOff != "":
-		j.find(cmp.Or(finding.Beside(v.Problem, v.ProblemFact), fact.Sentence("no running manager has checked")))
+		j.find(cmp.Or(clusterfact.Beside(v.Problem, v.ProblemFact), fact.Sentence("no running manager has checked")))
 	case v.Kind == futago.ThirdVoteIsolation:
-		j.find(finding.OwnVoteInvalid.New(fact.Sentence(v.Problem)))
+		j.find(clusterfact.OwnVoteInvalid.New(fact.Sentence(v.Problem)))
 	case j.cutOff:
-	case v.Kind == string(cluster.ThirdVoteRegister):
-		j.find(finding.WitnessSilent.New(v.Address, fact.Sentence(v.Problem)))
+	case v.Kind == string(member.ThirdVoteRegister):
+		j.find(clusterfact.WitnessSilent.New(v.Address, fact.Sentence(v.Problem)))
 	default:
-		j.find(finding.ThirdMemberAbsent.New(fact.Sentence(v.Problem)))
+		j.find(clusterfact.ThirdMemberAbsent.New(fact.Sentence(v.Problem)))
 	}
 	return v.Reachable
 }
@@ -135,15 +135,15 @@ func (j *judgement) vote() bool {
 // holders reports whether one of the two managers alone is recorded as holding everything.
 func (j *judgement) holders(managers int) bool {
 	v, peer := j.st.ThirdVote, j.st.ReportedBy.Peer()
-	short := v.Kind != string(cluster.ThirdVoteManager) && v.Reachable && v.Holders != "a,b"
+	short := v.Kind != string(member.ThirdVoteManager) && v.Reachable && v.Holders != "a,b"
 	switch {
 	case !short:
 	case j.st.Leader == "" && v.Holders == string(peer) && !j.member(peer).Reachable:
-		j.find(finding.ContinuedAlone.New(peer))
+		j.find(clusterfact.ContinuedAlone.New(peer))
 	case j.st.Leader == "" && v.Holders != string(j.st.ReportedBy):
-		j.find(finding.HolderMissing.New(v.Holders, j.st.ReportedBy))
+		j.find(clusterfact.HolderMissing.New(v.Holders, j.st.ReportedBy))
 	case managers == 2:
-		j.find(finding.Rejoining.New(v.Holders))
+		j.find(clusterfact.Rejoining.New(v.Holders))
 	}
 	return short
 }
@@ -152,11 +152,11 @@ func (j *judgement) holders(managers int) bool {
 func (j *judgement) groups() {
 	for _, g := range j.st.Groups {
 		if g.Needs != "" {
-			j.find(finding.Beside(g.Needs, g.NeedsFact))
+			j.find(clusterfact.Beside(g.Needs, g.NeedsFact))
 		}
 	}
 	for _, h := range j.st.BarredHosts {
-		j.find(finding.HostBarred.New(h.Host, finding.Beside(h.Why, h.WhyFact)))
+		j.find(clusterfact.HostBarred.New(h.Host, clusterfact.Beside(h.Why, h.WhyFact)))
 	}
 }
 
@@ -164,16 +164,16 @@ func (j *judgement) groups() {
 func (j *judgement) small() {
 	for _, ms := range j.st.Members {
 		if work, planned := j.st.InMaintenance(ms.Member); planned && !j.expected(ms) {
-			j.find(finding.Maintenance(work))
+			j.find(clusterfact.Maintenance(work))
 		}
 		if n := ms.Local.Spool.Overflowed; n > 0 {
-			j.find(finding.TrapsLost.New(ms.Member, n))
+			j.find(clusterfact.TrapsLost.New(ms.Member, n))
 		}
 		if off := ms.ClockOffset.D(); off.Abs() > clockTolerance {
-			j.find(finding.ClockOff.New(ms.Member, off.Round(100*time.Millisecond), j.st.ReportedBy))
+			j.find(clusterfact.ClockOff.New(ms.Member, off.Round(100*time.Millisecond), j.st.ReportedBy))
 		}
 	}
 	if j.st.ThirdVote.Kind == futago.ThirdVoteIsolation {
-		j.find(finding.Isolation.New())
+		j.find(clusterfact.Isolation.New())
 	}
 }

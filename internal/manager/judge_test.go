@@ -19,14 +19,14 @@ func healthy() *futago.ClusterStatus {
 			{Member: futago.MemberA, Address: "a:7700", Reachable: true, Local: running},
 			{Member: futago.MemberB, Address: "b:7700", Reachable: true, Local: running},
 		},
-		ThirdVote: futago.ThirdVoteStatus{Kind: string(cluster.ThirdVoteRegister), Reachable: true, Holders: "a,b", Address: "https://w:7702"},
+		ThirdVote: futago.ThirdVoteStatus{Kind: string(member.ThirdVoteRegister), Reachable: true, Holders: "a,b", Address: "https://w:7702"},
 		Equality:  futago.Equality{State: equalityEqual},
 	}
 }
 
 // third makes the third vote of st a manager.
 func third(st *futago.ClusterStatus) *futago.MemberStatus {
-	st.ThirdVote = futago.ThirdVoteStatus{Kind: string(cluster.ThirdVoteManager), Reachable: true}
+	st.ThirdVote = futago.ThirdVoteStatus{Kind: string(member.ThirdVoteManager), Reachable: true}
 	st.Members = append(st.Members, futago.MemberStatus{
 		Member: futago.MemberW, Address: "w:7701", Reachable: true, Local: futago.LocalStatus{State: stateRunning},
 	})

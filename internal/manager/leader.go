@@ -24,15 +24,15 @@ import (
 
 // leadership is one leadership term.
 type leadership struct {
-	*leader.Term
+	*term.Term
 	cancel context.CancelFunc
 }
 
 // establishLeadership starts the leader tasks. Raft calls it and revokeLeadership
 // alternately from one goroutine, so neither may block.
-func (m *Manager) establishLeadership(term raftfsm.Reign) {
+func (m *Manager) establishLeadership(reign raftfsm.Reign) {
 	ctx, cancel := context.WithCancel(context.Background())
-	l := &leadership{leader.New(ctx, m.taskHost(term)), cancel}
+	l := &leadership{term.New(ctx, m.taskHost(reign)), cancel}
 	m.leadership.Store(l)
 	l.Start(m.tasks.Go)
 	m.agents.Begin()
@@ -57,10 +57,10 @@ func (m *Manager) windDown(ctx context.Context) {
 }
 
 // taskHost returns what the leader tasks need from this manager.
-func (m *Manager) taskHost(term raftfsm.Reign) leader.Host {
+func (m *Manager) taskHost(reign raftfsm.Reign) term.Host {
 	timers, agents := m.cfg.Timing.Timers(), m.agents.Monitored()
-	h := leader.Host{
-		Env: m.taskEnv(), Term: term.Term, Keys: m.dir.Keys(), Metrics: m.registry, Agents: agents,
+	h := term.Host{
+		Env: m.taskEnv(), Term: reign.Term, Keys: m.dir.Keys(), Metrics: m.registry, Agents: agents,
 		Scheduler: m.jobScheduler(), Courier: m.courier(), Audit: m.trail.Add,
 		Free:     func() (uint64, error) { return freeBytes(m.dir.Path()) },
 		KeepRuns: m.cfg.Runs.Keep.D(), ResealStarts: m.resealStarts,
@@ -70,7 +70,7 @@ func (m *Manager) taskHost(term raftfsm.Reign) leader.Host {
 		Backups: backups.Runner{
 			Cluster: m.node.ClusterName, DataDir: m.dir.Path(),
 			Backup: func(ctx context.Context, passphrase string, to io.Writer) error {
-				return service{m}.Backup(ctx, passphrase, func(context.Context, string) io.Writer { return to })
+				return backend{m}.Backup(ctx, passphrase, func(context.Context, string) io.Writer { return to })
 			},
 		},
 	}
@@ -78,7 +78,7 @@ func (m *Manager) taskHost(term raftfsm.Reign) leader.Host {
 		return h
 	}
 	h.Groups = coordinator.Options{
-		Term: term, Lease: timers.Groups(), PollTimeout: timers.GroupsHold(), NotLeader: m.notLeading,
+		Term: reign, Lease: timers.Groups(), PollTimeout: timers.GroupsHold(), NotLeader: m.notLeading,
 		Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths },
 		Host:  func() futago.HostStatus { return m.tether.host().Host }, MovesPerHour: m.cfg.Controller.SwitchesPerHour,
 		AgentIssuer: m.agentCA.PublicKey(),

@@ -87,7 +87,7 @@ func fit(other answer, leader futago.MemberID, applied uint64, register *futago.
 
 // PutMaintenance begins or changes a manager's maintenance, and waits for the
 // other one to lead.
-func (s service) PutMaintenance(ctx context.Context, a httpapi.Actor, w futago.Maintenance, force bool) (futago.Maintenance, error) {
+func (s backend) PutMaintenance(ctx context.Context, a httpapi.Actor, w futago.Maintenance, force bool) (futago.Maintenance, error) {
 	now := s.m.now()
 	if !w.Active(now) || w.Until.Sub(now) > maintenanceMost {
 		return w, futago.Errorf(futago.CodeInvalid, "maintenance until %s: that is not within the next 30 days", w.Until.Format(time.RFC3339)).
@@ -119,7 +119,7 @@ func (s service) PutMaintenance(ctx context.Context, a httpapi.Actor, w futago.M
 
 // dispensable refuses the maintenance of a manager whose host cannot be taken
 // away now.
-func (s service) dispensable(ctx context.Context, id futago.MemberID) error {
+func (s backend) dispensable(ctx context.Context, id futago.MemberID) error {
 	st := s.m.status(ctx)
 	o, works := forecast.Of(&st, forecast.Options{}).Outcome(futago.Fault{Part: futago.PartHost, Member: id})
 	if !works || o.Service == futago.ServiceGoesOn {
@@ -134,7 +134,7 @@ func (s service) dispensable(ctx context.Context, id futago.MemberID) error {
 }
 
 // EndMaintenance ends a manager's maintenance before its time.
-func (s service) EndMaintenance(ctx context.Context, a httpapi.Actor, id futago.MemberID) error {
+func (s backend) EndMaintenance(ctx context.Context, a httpapi.Actor, id futago.MemberID) error {
 	if id.Peer() == "" {
 		return maintainNode(ctx, s, a, id, nil)
 	}

@@ -45,7 +45,7 @@ type Options struct {
 	Config config.Config
 	Logger *slog.Logger
 	// Control is the link to the controller that started this manager.
-	Control *control.Conn
+	Control *controllerlink.Conn
 	// Registry takes the member's metrics; a new one is made when nil.
 	Registry *prometheus.Registry
 	// Agents is told for how many agents there must be room, in large steps, before they come
@@ -66,13 +66,13 @@ type Manager struct {
 	ledBefore time.Time // when an earlier process last led; zero if none has
 	wasLost   bool      // the last process ended without a shutdown, as in a power loss
 
-	dir       *cluster.Dir
-	node      cluster.Node
+	dir       *member.Dir
+	node      member.Node
 	link      *link.Link
 	book      *dial.Book
 	tether    *tether
 	reigns    reigns
-	admission *cluster.Admission
+	admission *member.Admission
 	reports   *reporter
 	trail     *access.Trail
 	services  *serve.Services
@@ -92,7 +92,7 @@ type Manager struct {
 	platforms     registrations
 	leadership    atomic.Pointer[leadership] // nil while this manager does not lead
 
-	agentCA *cluster.AgentCA
+	agentCA *member.AgentCA
 	agents  *agents.List
 	off     switches
 	room    headroom
@@ -100,9 +100,9 @@ type Manager struct {
 	transfers *transfer.Store // nil on the third vote
 	logs      *logs.Store     // likewise
 
-	api   *apiServer   // nil on the third vote
-	diary *diary.Diary // nil when none can be kept
-	own   *ownRegister // nil where the third vote is a manager
+	api   *apiServer        // nil on the third vote
+	diary *processlog.Diary // nil when none can be kept
+	own   *ownRegister      // nil where the third vote is a manager
 	fence *fenceHost
 
 	settings atomic.Pointer[futago.IntakeSettings] // the last ones seen
@@ -149,7 +149,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 			err = errors.Join(err, m.Close())
 		}
 	}()
-	if m.dir, err = cluster.Open(o.Config.DataDir); err != nil {
+	if m.dir, err = member.Open(o.Config.DataDir); err != nil {
 		return nil, err
 	}
 	m.onClose("data directory", m.dir.Close)
@@ -161,7 +161,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 	m.openDiary()
 	m.log = m.log.With("member", string(m.node.Member))
 	m.log.Info("manager starting", "version", version.String(), "pid", os.Getpid())
-	m.guard = safemode.Open(m.dir.Path(safemode.File), m.node.Member, os.Getenv(control.CrashVariable), m.log)
+	m.guard = safemode.Open(m.dir.Path(safemode.File), m.node.Member, os.Getenv(controllerlink.CrashVariable), m.log)
 	m.onClose("safe mode", m.guard.Close)
 	m.settings.Store(&futago.IntakeSettings{})
 	if m.link, err = raftfsm.Listen(ctx, o.Config.ClusterListen, m.node, m.dir.Keys(), m.log); err != nil {
@@ -175,7 +175,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 	m.handlePeers()
 	m.openOwnRegister() //nolint:contextcheck // it lives as long as the process
 	m.fence = newFenceHost(m)
-	m.admission = cluster.NewAdmission(m.dir, m.now, func(id futago.MemberID, a cluster.Addresses) {
+	m.admission = member.NewAdmission(m.dir, m.now, func(id futago.MemberID, a member.Addresses) {
 		m.link.SetAddress(id, a.Cluster)
 		m.log.Info("member joined", "joined", string(id), "cluster_address", a.Cluster)
 	})
@@ -330,7 +330,7 @@ func (m *Manager) session() (*session, error) {
 			WithAction("see futago status").Wrap(m.reason)
 	}
 	// Package client recognises this text, and tries the other manager.
-	return nil, finding.Starting.Error(futago.CodeUnavailable)
+	return nil, clusterfact.Starting.Error(futago.CodeUnavailable)
 }
 
 // changed returns a channel that is closed when the database has changed.

@@ -48,7 +48,7 @@ func TestManager_HandsOver(t *testing.T) {
 
 func TestManager_ThirdMember(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteManager)
+	s := newSite(t, member.ThirdVoteManager)
 	s.start(futago.MemberA)
 	s.awaitWord(futago.MemberA, futago.RedundancyStoppedSafe, "futago token join --member b", "futago token join --member w")
 	s.join(futago.MemberA, futago.MemberB)

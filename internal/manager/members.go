@@ -24,7 +24,7 @@ const askTimeout = time.Second
 type local struct {
 	futago.LocalStatus
 	applyfault.Status
-	Members map[futago.MemberID]cluster.Addresses `json:"members"`
+	Members map[futago.MemberID]member.Addresses `json:"members"`
 	// ThirdVote is its view of the register; nil without a session.
 	ThirdVote *futago.ThirdVoteStatus `json:"third_vote,omitempty"`
 	// Recorded are the data directories that the register names.
@@ -58,7 +58,7 @@ type answer struct {
 // ids are the members that this cluster has, joined or not.
 func (m *Manager) ids() []futago.MemberID {
 	ids := []futago.MemberID{futago.MemberA, futago.MemberB}
-	if m.node.ThirdVote == cluster.ThirdVoteManager {
+	if m.node.ThirdVote == member.ThirdVoteManager {
 		ids = append(ids, futago.MemberW)
 	}
 	return ids
@@ -201,7 +201,7 @@ func (m *Manager) followMembers(ctx context.Context) {
 }
 
 // learn takes up what another member knows and this one does not.
-func (m *Manager) learn(members map[futago.MemberID]cluster.Addresses) {
+func (m *Manager) learn(members map[futago.MemberID]member.Addresses) {
 	for id, a := range members {
 		if id == m.node.Member && a.Joins == m.node.Members[id].Joins {
 			continue // only its operator changes a member's own addresses

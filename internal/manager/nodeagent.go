@@ -9,7 +9,7 @@ import (
 
 // checkNoGroupNeeds refuses to revoke the identity with which a node renews the lease of a running group.
 // An ordered move or stop is enough, so that a host cannot prevent its own revocation.
-func checkNoGroupNeeds(ctx context.Context, s service, agent string) error {
+func checkNoGroupNeeds(ctx context.Context, s backend, agent string) error {
 	hosts, err := s.GroupHosts(ctx)
 	i := slices.IndexFunc(hosts, func(h futago.GroupHostState) bool { return h.Pair != "" && h.Agent == agent })
 	if err != nil || i < 0 {

@@ -18,8 +18,8 @@ import (
 // changes nodes, or brings an agent, has them read before.
 type roster struct{ m *Manager }
 
-func (r roster) index() (*repository.Index, error) {
-	return service(r).Repository(context.Background())
+func (r roster) index() (*node.Index, error) {
+	return backend(r).Repository(context.Background())
 }
 
 func (r roster) Agent(p futago.AgentPoll) (served []futago.FacilityID, problem string) {
@@ -63,7 +63,7 @@ func (r roster) AgentsFor(node futago.FacilityID) []futago.Agent {
 }
 
 // orders is what the log has for agents, and where their reports go.
-type orders struct{ service }
+type orders struct{ backend }
 
 // switches take rules out of force, for tests that must notice a missing one; see package
 // rulesoff.
@@ -121,7 +121,7 @@ func (o orders) StartRun(ctx context.Context, a futago.Agent, s futago.RunStart)
 	if err := ses.repairs.Check(ctx, o.m.taskEnv(), ses.replica, s.Run); err != nil {
 		return futago.RunGrant{}, err
 	}
-	err = o.decide(ctx, a, s.Run, &command.StartRun{Start: s}, func(r *futago.Run) (bool, *futago.Error) { return runs.Start(r, &s, o.m.now()) })
+	err = o.decide(ctx, a, s.Run, &command.StartRun{Start: s}, func(r *futago.Run) (bool, *futago.Error) { return lifecycle.Start(r, &s, o.m.now()) })
 	switch futago.CodeOf(err) {
 	case "":
 		grant := futago.RunGrant{Granted: true}
@@ -169,7 +169,7 @@ func (o orders) EndRun(ctx context.Context, a futago.Agent, r futago.RunResult) 
 	if err != nil {
 		return err
 	}
-	return o.decide(ctx, a, r.Run, &command.EndRun{Result: r}, func(x *futago.Run) (bool, *futago.Error) { return runs.End(x, &r, o.m.now()) })
+	return o.decide(ctx, a, r.Run, &command.EndRun{Result: r}, func(x *futago.Run) (bool, *futago.Error) { return lifecycle.End(x, &r, o.m.now()) })
 }
 
 // decide has the log change a run. What would change nothing makes no entry: a host that was
@@ -283,7 +283,7 @@ const roomStep = 250
 func (m *Manager) tellOf(ctx context.Context, ses *session) {
 	sub := ses.machine.Subscribe(followDepth)
 	defer sub.Close()
-	var known *repository.Index
+	var known *node.Index
 	var knownTokens uint64
 	room, enrolled := 0, 0
 	for missed := uint64(0); ; {

@@ -24,7 +24,7 @@ type Reply struct {
 	// Local is its state, as in the status.
 	Local futago.LocalStatus
 	// Members are where it knows the others.
-	Members map[futago.MemberID]cluster.Addresses
+	Members map[futago.MemberID]member.Addresses
 	// ThirdVote is its view of a register; nil without one, or while it takes no part.
 	ThirdVote *futago.ThirdVoteStatus
 	// OtherCluster is set beside an error if a member of another cluster has answered.
@@ -37,7 +37,7 @@ func Ask(ctx context.Context, d *link.Dialer, id futago.MemberID) (r Reply, err 
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	if r.Hello, err = raftfsm.Ask(ctx, d, id); err != nil {
-		r.OtherCluster = cluster.IsOtherCluster(err)
+		r.OtherCluster = member.IsOtherCluster(err)
 		code := futago.CodeUnavailable
 		if refusedBy(err) {
 			code = futago.CodeUnauthorized
@@ -74,7 +74,7 @@ func (m *Manager) answerJoinToken(w http.ResponseWriter, r *http.Request) {
 	var a tokenAnswer
 	id, err := m.dir.Keys().VerifyMember(m.node.ClusterID, r.TLS.PeerCertificates)
 	if err == nil {
-		a.Token, err = service{m}.IssueJoinToken(r.Context(), id, tokenLife)
+		a.Token, err = backend{m}.IssueJoinToken(r.Context(), id, tokenLife)
 	}
 	a.Error = link.ErrorOf(err)
 	m.log.Info("a host requested a join token for its own member", "asks", string(id), "err", err)

@@ -20,7 +20,7 @@ import (
 // asks reaches the other managers as id, by what its data directory holds.
 func (s *site) asks(id futago.MemberID) *link.Dialer {
 	s.t.Helper()
-	n, k, err := cluster.Salvage(s.dir(id))
+	n, k, err := member.Salvage(s.dir(id))
 	s.must(err)
 	addrs := map[futago.MemberID]string{}
 	for m, a := range n.Members {
@@ -45,7 +45,7 @@ func TestRejoin(t *testing.T) {
 		t.Errorf("its process is %q, %v", a.Host.Process.State, err)
 	}
 	s.send("while it rests", futago.MemberB)
-	_, err := cluster.SetAside(s.dir(futago.MemberB), time.Now(), append([]string{control.SettingsFile, "diary"}, local.Files...)...)
+	_, err := member.SetAside(s.dir(futago.MemberB), time.Now(), append([]string{controllerlink.SettingsFile, "diary"}, local.Files...)...)
 	s.must(err)
 	d := s.asks(futago.MemberB) // from what was set aside
 	if r, err := manager.Ask(ctx, d, futago.MemberA); err != nil || !r.Acting || r.Members[futago.MemberB].Cluster != s.addresses(futago.MemberB).Cluster {
@@ -53,10 +53,10 @@ func TestRejoin(t *testing.T) {
 	}
 	token, err := manager.AskJoinToken(ctx, d, futago.MemberA)
 	s.must(err)
-	if m, _, err := cluster.ReadJoinToken(token); err != nil || m != futago.MemberB {
+	if m, _, err := member.ReadJoinToken(token); err != nil || m != futago.MemberB {
 		t.Errorf("the token is for %q, %v", m, err)
 	}
-	joined, err := cluster.Join(ctx, cluster.JoinOptions{Dir: s.dir(futago.MemberB), Token: token, Addresses: s.addresses(futago.MemberB), Now: time.Now()})
+	joined, err := member.Join(ctx, member.JoinOptions{Dir: s.dir(futago.MemberB), Token: token, Addresses: s.addresses(futago.MemberB), Now: time.Now()})
 	s.must(err)
 	s.must(joined.Close())
 	if _, err := manager.Ask(ctx, d, futago.MemberA); futago.CodeOf(err) != futago.CodeUnauthorized {
@@ -81,12 +81,12 @@ func TestRejoin(t *testing.T) {
 // TestRest_Resume: a manager that has rested goes on with its directory.
 func TestRest_Resume(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	s.start(futago.MemberA)
 	s.leader(futago.MemberA)
 	for range 2 {
 		s.must(local.Rest(t.Context(), s.dir(futago.MemberA)))
-		d, err := cluster.Open(s.dir(futago.MemberA))
+		d, err := member.Open(s.dir(futago.MemberA))
 		s.must(err)
 		s.must(d.Close())
 		s.must(local.Resume(t.Context(), s.dir(futago.MemberA)))

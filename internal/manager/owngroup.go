@@ -103,7 +103,7 @@ func managersProblem(st *futago.ClusterStatus, g *futago.GroupStatus) string {
 }
 
 // ownGroup does to the managers' own group what a person says. A move is a switch.
-func (s service) ownGroup(ctx context.Context, a httpapi.Actor, w futago.GroupWord) error {
+func (s backend) ownGroup(ctx context.Context, a httpapi.Actor, w futago.GroupWord) error {
 	leader, _ := s.Leader()
 	switch {
 	case w.Host != "" && w.Host.Peer() == "":

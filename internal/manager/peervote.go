@@ -26,7 +26,7 @@ func requirePeerVote(st *futago.ClusterStatus, peer answer) {
 	}
 	own, other := &st.ThirdVote, peer.local.ThirdVote
 	reached, checked := peer.local.Reached[reachedThird]
-	register, cause := other != nil && own.Kind == string(cluster.ThirdVoteRegister), ""
+	register, cause := other != nil && own.Kind == string(member.ThirdVoteRegister), ""
 	switch {
 	case own.Reachable && checked && !reached:
 		own.CutOff = st.ReportedBy.Peer()
@@ -38,6 +38,6 @@ func requirePeerVote(st *futago.ClusterStatus, peer answer) {
 		return
 	}
 	own.Reachable = false
-	own.ProblemFact = finding.VoteBlocked.New(own.CutOff, cmp.Or(own.Address, "w"), fact.Sentence(cause))
+	own.ProblemFact = clusterfact.VoteBlocked.New(own.CutOff, cmp.Or(own.Address, "w"), fact.Sentence(cause))
 	own.Problem = fact.Text(own.ProblemFact)
 }

@@ -312,7 +312,7 @@ func TestPlantedSecrets(t *testing.T) {
 		s.mustStop(id)
 		s.must(os.Rename(s.dir(id), s.dir(id)+".old"))
 	}
-	s.must(s.restore(file, func(o *manager.RestoreOptions) { o.Passphrase, o.ThirdVote = "", cluster.ThirdVoteManager }))
+	s.must(s.restore(file, func(o *manager.RestoreOptions) { o.Passphrase, o.ThirdVote = "", member.ThirdVoteManager }))
 	s.start(futago.MemberA)
 	s.join(futago.MemberA, futago.MemberB)
 	s.start(futago.MemberB)

@@ -13,7 +13,7 @@ import (
 // registerHost makes a node of the host of an agent that fits none, where a rule of
 // registration says so.
 // For a trial poll, it only returns the node that it would add.
-func (s service) registerHost(ctx context.Context, p futago.AgentPoll) (futago.FacilityID, error) {
+func (s backend) registerHost(ctx context.Context, p futago.AgentPoll) (futago.FacilityID, error) {
 	x, err := s.Repository(ctx)
 	if err != nil {
 		return "", err
@@ -26,7 +26,7 @@ func (s service) registerHost(ctx context.Context, p futago.AgentPoll) (futago.F
 		return "", err
 	}
 	if id, err := x.Edit().Registrar(rules.Rules).Add(&p); err != nil || id == "" {
-		return "", nil //nolint:nilerr // the agent's problem, not this manager's: repository.Index.Agent tells it
+		return "", nil //nolint:nilerr // the agent's problem, not this manager's: node.Index.Agent tells it
 	} else if p.Trial {
 		return id, nil
 	}
@@ -36,7 +36,7 @@ func (s service) registerHost(ctx context.Context, p futago.AgentPoll) (futago.F
 }
 
 // classifyNodes gives an agent's platform to its nodes that have none. After a failure, the next poll repeats it.
-func classifyNodes(s service, a futago.Agent, p futago.AgentPoll) {
+func classifyNodes(s backend, a futago.Agent, p futago.AgentPoll) {
 	nodes := s.m.agents.Unclassified(a, p)
 	if len(nodes) == 0 {
 		return
@@ -44,7 +44,7 @@ func classifyNodes(s service, a futago.Agent, p futago.AgentPoll) {
 	ctx, cancel := context.WithTimeout(context.Background(), proposeTimeout)
 	defer cancel()
 	if err := s.m.platforms.add(ctx, &futago.AgentPoll{Platform: p.Platform, Facilities: nodes}, func(polls []*futago.AgentPoll) error {
-		_, err := s.ChangeRepository(ctx, httpapi.Actor{Name: "registration", Proposal: newProposalID()}, func(e *repository.Edit) error {
+		_, err := s.ChangeRepository(ctx, httpapi.Actor{Name: "registration", Proposal: newProposalID()}, func(e *node.Edit) error {
 			for _, p := range polls {
 				for _, id := range p.Facilities {
 					e.Classify(id, p.Platform)
@@ -104,12 +104,12 @@ func (r *registrations) add(ctx context.Context, p *futago.AgentPoll, commit fun
 
 // register makes nodes of several agents' hosts. One that cannot be registered does not
 // keep the others from it: its agent hears why with its next poll.
-func (s service) register(ctx context.Context, rules []futago.RegistrationRule, polls []*futago.AgentPoll) error {
+func (s backend) register(ctx context.Context, rules []futago.RegistrationRule, polls []*futago.AgentPoll) error {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	a := httpapi.Actor{Name: "registration"}
 	_, _ = rand.Read(a.Proposal[:]) // never fails
-	done, err := s.ChangeRepository(ctx, a, func(e *repository.Edit) error {
+	done, err := s.ChangeRepository(ctx, a, func(e *node.Edit) error {
 		r := e.Registrar(rules)
 		for _, p := range polls {
 			if id, err := r.Add(p); err != nil {

@@ -17,24 +17,24 @@ import (
 // switch to people.
 type reigns struct {
 	mu       sync.Mutex // guards what follows
-	campaign control.Campaign
+	campaign controllerlink.Campaign
 	gave     *gift
-	taken    futago.Switch // the last one that this manager recorded
-	acting   time.Time     // when it began to act in it
-	address  control.Taken // the first time in a term that this host had the floating addresses
+	taken    futago.Switch        // the last one that this manager recorded
+	acting   time.Time            // when it began to act in it
+	address  controllerlink.Taken // the first time in a term that this host had the floating addresses
 }
 
 // record returns the last switch with all that is known of it. The caller holds mu.
 func (g *reigns) record() futago.Switch {
 	if g.address.Term == g.taken.Term && g.address.Term != 0 {
-		g.taken.Address = futago.Duration(time.Since(g.acting) - control.Now().Sub(g.address.At))
+		g.taken.Address = futago.Duration(time.Since(g.acting) - controllerlink.Now().Sub(g.address.At))
 	}
 	return g.taken
 }
 
 // stand notes why this manager stands for election. When it does not, what was noted
 // before is kept: it may stand already, for a process that dies again and again.
-func (g *reigns) stand(c control.Campaign, campaign func() error) error {
+func (g *reigns) stand(c controllerlink.Campaign, campaign func() error) error {
 	g.mu.Lock()
 	before := g.campaign
 	g.campaign = c
@@ -62,20 +62,20 @@ type gift struct {
 }
 
 // pulse is what the controller must know now.
-func (m *Manager) pulse() *control.Pulse {
+func (m *Manager) pulse() *controllerlink.Pulse {
 	s, err := m.session()
 	if err != nil || s.replicating() == nil {
-		return &control.Pulse{}
+		return &controllerlink.Pulse{}
 	}
 	// Reading the two clocks takes time, and a process may stand still between. A right
 	// that begins at a moment must not seem younger by that, and a wait not older.
-	early := control.Now()
+	early := controllerlink.Now()
 	p, busy := s.raft.Proof(), s.raft.Busy()
 	now := time.Now()
-	late := control.Now()
-	proof := func(t time.Time) control.Instant { return instant(early, now, t) }
-	wait := func(t time.Time) control.Instant { return instant(late, now, t) }
-	return &control.Pulse{
+	late := controllerlink.Now()
+	proof := func(t time.Time) controllerlink.Instant { return instant(early, now, t) }
+	wait := func(t time.Time) controllerlink.Instant { return instant(late, now, t) }
+	return &controllerlink.Pulse{
 		Term: p.Term, Leader: p.Leader, Acting: p.Acting, Fit: p.Fit,
 		Elected: wait(p.Elected), Heard: wait(p.Heard), ByPeer: proof(p.ByPeer), ByThird: proof(p.ByThird),
 		Writing: wait(busy.Writing), Applying: wait(busy.Applying),
@@ -83,7 +83,7 @@ func (m *Manager) pulse() *control.Pulse {
 }
 
 // instant is the moment t on the clock that showed at when the other one showed now.
-func instant(at control.Instant, now, t time.Time) control.Instant {
+func instant(at controllerlink.Instant, now, t time.Time) controllerlink.Instant {
 	if t.IsZero() {
 		return 0
 	}
@@ -92,7 +92,7 @@ func instant(at control.Instant, now, t time.Time) control.Instant {
 
 // campaign makes this manager stand for election, for its controller knows that the
 // leader is dead.
-func (m *Manager) campaign(c control.Campaign) {
+func (m *Manager) campaign(c controllerlink.Campaign) {
 	s, err := m.session()
 	if err != nil || s.replicating() == nil {
 		return // it could not lead
@@ -222,10 +222,10 @@ func (m *Manager) knowsWhy(s *futago.Switch, r raftfsm.Reign) bool {
 	}
 	m.reigns.mu.Lock()
 	c := m.reigns.campaign
-	m.reigns.campaign = control.Campaign{} // it explains one switch
+	m.reigns.campaign = controllerlink.Campaign{} // it explains one switch
 	m.reigns.mu.Unlock()
 	if c.Leader == r.From && r.Transferred {
-		died := control.Now().Sub(c.Died)
+		died := controllerlink.Now().Sub(c.Died)
 		s.Drill = c.Drill
 		s.Cause, s.Detail, s.Detect = c.Cause, c.Detail, futago.Duration(died-time.Since(r.Campaign))
 		return true
@@ -321,7 +321,7 @@ func (m *Manager) lost(l raftfsm.Loss) {
 // addressTaken completes the record of the present leadership. What is told before the
 // switch is explained waits for that; that the addresses were lost for a while and
 // taken again is not a part of the switch.
-func (m *Manager) addressTaken(t control.Taken) {
+func (m *Manager) addressTaken(t controllerlink.Taken) {
 	m.reigns.mu.Lock()
 	if t.Term <= m.reigns.address.Term {
 		m.reigns.mu.Unlock()

@@ -25,7 +25,7 @@ func TestDrillProbePassesThroughTheLog(t *testing.T) {
 
 func TestRemovalWithoutALeaderIsUnavailable(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteManager)
+	s := newSite(t, member.ThirdVoteManager)
 	s.start(futago.MemberA)
 	s.awaitWord(futago.MemberA, futago.RedundancyStoppedSafe)
 	var requests sync.WaitGroup

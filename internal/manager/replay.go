@@ -8,7 +8,7 @@ import (
 	"github.com/futago/futago/raftfsm/command"
 )
 
-func (s service) Milestone(ctx context.Context, entry uint64) (futago.Milestone, error) {
+func (s backend) Milestone(ctx context.Context, entry uint64) (futago.Milestone, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.Milestone{}, err
@@ -16,7 +16,7 @@ func (s service) Milestone(ctx context.Context, entry uint64) (futago.Milestone,
 	return ses.store.Milestone(ctx, entry)
 }
 
-func (s service) Replays(ctx context.Context) ([]futago.Replay, error) {
+func (s backend) Replays(ctx context.Context) ([]futago.Replay, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -25,7 +25,7 @@ func (s service) Replays(ctx context.Context) ([]futago.Replay, error) {
 }
 
 // Replay lets no trap into the history that this version cannot read back.
-func (s service) Replay(ctx context.Context, a httpapi.Actor, b futago.ReplayBatch) error {
+func (s backend) Replay(ctx context.Context, a httpapi.Actor, b futago.ReplayBatch) error {
 	for i := range b.Events {
 		if e := &b.Events[i]; e.Into == 0 {
 			t, err := command.DecodeTrap(e.Trap)

@@ -31,11 +31,11 @@ func newReporter(m *Manager) *reporter {
 // counted and stays in the process's own log.
 func (r *reporter) report(topic string, severity futago.Severity, message string) {
 	r.m.log.Info("report", "topic", topic, "severity", severity.String(), "message", message)
-	r.queueReport(control.Report{Topic: topic, Severity: severity, Message: message, At: r.m.now()})
+	r.queueReport(controllerlink.Report{Topic: topic, Severity: severity, Message: message, At: r.m.now()})
 }
 
 // queueReport queues a report of something that happened on this host.
-func (r *reporter) queueReport(e control.Report) {
+func (r *reporter) queueReport(e controllerlink.Report) {
 	r.add(e.At, &command.Report{Member: r.m.node.Member, Topic: e.Topic, Severity: e.Severity, Message: e.Message, Fact: e.Fact})
 }
 

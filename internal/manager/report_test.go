@@ -16,7 +16,7 @@ import (
 func bare() *Manager {
 	m := &Manager{
 		log: slog.New(slog.DiscardHandler), now: time.Now, state: stateStarting, closing: make(chan struct{}),
-		node: cluster.Node{Member: futago.MemberA},
+		node: member.Node{Member: futago.MemberA},
 	}
 	m.reports = newReporter(m)
 	return m

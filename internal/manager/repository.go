@@ -15,7 +15,7 @@ import (
 )
 
 // repository returns the index of the nodes and scopes as of the last commit.
-func (s *session) repository(context.Context) (*repository.Index, error) {
+func (s *session) repository(context.Context) (*node.Index, error) {
 	return s.machine.Index(), nil
 }
 
@@ -48,7 +48,7 @@ func (s *session) locate(ctx context.Context, events []futago.Event) error {
 	return nil
 }
 
-func (s service) Repository(ctx context.Context) (*repository.Index, error) {
+func (s backend) Repository(ctx context.Context) (*node.Index, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -60,15 +60,15 @@ func (s service) Repository(ctx context.Context) (*repository.Index, error) {
 const changePause = 100 * time.Millisecond
 
 // ChangeRepository implements [httpapi.Backend].
-func (s service) ChangeRepository(ctx context.Context, a httpapi.Actor, edit func(*repository.Edit) error) ([]repository.Difference, error) {
-	e, err := s.m.services.Editor(subject.Actor(a))
+func (s backend) ChangeRepository(ctx context.Context, a httpapi.Actor, edit func(*node.Edit) error) ([]node.Difference, error) {
+	e, err := s.m.services.Editor(service.Actor(a))
 	if err != nil {
 		return nil, err
 	}
 	return e.ChangeRepository(ctx, edit)
 }
 
-func (s service) Registration(ctx context.Context) (futago.Registration, error) {
+func (s backend) Registration(ctx context.Context) (futago.Registration, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.Registration{}, err
@@ -76,7 +76,7 @@ func (s service) Registration(ctx context.Context) (futago.Registration, error) 
 	return ses.store.Registration(ctx)
 }
 
-func (s service) PutRegistration(ctx context.Context, a httpapi.Actor, want futago.Registration) (futago.Registration, error) {
+func (s backend) PutRegistration(ctx context.Context, a httpapi.Actor, want futago.Registration) (futago.Registration, error) {
 	err := setObjects(ctx, s, a, kinds.Registration, func(ctx context.Context) ([]futago.Registration, error) {
 		x, err := s.Repository(ctx)
 		if err != nil {

@@ -108,7 +108,7 @@ func (p *resealPass) objects(ctx context.Context) error {
 				n /= 2
 			}
 			var e catalog.Editor
-			if e, err = p.m.services.Editor(subject.Actor(p.actor())); err == nil {
+			if e, err = p.m.services.Editor(service.Actor(p.actor())); err == nil {
 				err = e.Rewrite(ctx, &b)
 			}
 			docs = docs[n:]
@@ -137,7 +137,7 @@ func (p *resealPass) nodes(ctx context.Context) error {
 			}
 		}
 		if current, err = resealEach(p, current); err == nil && len(current) > 0 {
-			err = service{p.m}.propose(ctx, &command.ChangeRepository{Revision: x.Revision(), Change: futago.RepositoryChange{Nodes: current}}, p.actor())
+			err = backend{p.m}.propose(ctx, &command.ChangeRepository{Revision: x.Revision(), Change: futago.RepositoryChange{Nodes: current}}, p.actor())
 		}
 		if err != nil && futago.CodeOf(err) != futago.CodeConflict {
 			return err

@@ -47,13 +47,13 @@ func awaitCurrent(ctx context.Context, m *Manager) error {
 		WithAction("see futago status for what is missing, then repeat")
 }
 
-func removeObject(ctx context.Context, s service, a httpapi.Actor, k resource.Kind, name string) error {
-	_, err := s.m.services.Objects.ChangeObjects(ctx, subject.Actor(a), k, resource.Change{Remove: name})
+func removeObject(ctx context.Context, s backend, a httpapi.Actor, k resource.Kind, name string) error {
+	_, err := s.m.services.Objects.ChangeObjects(ctx, service.Actor(a), k, resource.Change{Remove: name})
 	return err
 }
 
 // checkPatterns is for the kinds whose preparation compiles their patterns.
-func checkPatterns[T any](ctx context.Context, s service, k *resource.Declaration[T], list []T, nameOf func(*T) string) error {
+func checkPatterns[T any](ctx context.Context, s backend, k *resource.Declaration[T], list []T, nameOf func(*T) string) error {
 	c, err := s.m.services.Catalog()
 	if err != nil {
 		return err
@@ -75,6 +75,6 @@ func given[T any](list ...T) func(context.Context) ([]T, error) {
 }
 
 // setObjects is [serve.SetObjects] for the methods of the released Backend.
-func setObjects[T any](ctx context.Context, s service, a httpapi.Actor, k *resource.Declaration[T], prepare func(context.Context) ([]T, error)) error {
-	return serve.SetObjects(ctx, s.m.services.Host, subject.Actor(a), k, prepare)
+func setObjects[T any](ctx context.Context, s backend, a httpapi.Actor, k *resource.Declaration[T], prepare func(context.Context) ([]T, error)) error {
+	return serve.SetObjects(ctx, s.m.services.Host, service.Actor(a), k, prepare)
 }

@@ -29,14 +29,14 @@ import (
 // RestoreOptions say what [Restore] makes, and of what.
 type RestoreOptions struct {
 	Config    config.Config
-	Addresses cluster.Addresses
+	Addresses member.Addresses
 	// Backup is at its beginning: nothing but the head has been read.
 	Backup *backup.Reader
 	// Passphrase opens the keys in the backup. Without it the cluster gets new
 	// ones, and what is sealed in the history has to be set again.
 	Passphrase string
 	// ThirdVote is the kind; "" for that of the old cluster.
-	ThirdVote cluster.ThirdVote
+	ThirdVote member.ThirdVote
 	// Register of the third vote, as registers.Decode reads it; "" for that of the
 	// old cluster, which is known with the passphrase.
 	Register string
@@ -61,7 +61,7 @@ type RestoreOptions struct {
 // is refused by its certificate, which names the old id, and by the record, which
 // names the new directory; it can neither join nor vote, nor overwrite what was
 // recorded since.
-func Restore(ctx context.Context, o RestoreOptions) (n cluster.Node, err error) {
+func Restore(ctx context.Context, o RestoreOptions) (n member.Node, err error) {
 	escrow, generation, err := o.check(ctx)
 	if err == nil && o.Confirm != nil {
 		err = o.Confirm()
@@ -69,12 +69,12 @@ func Restore(ctx context.Context, o RestoreOptions) (n cluster.Node, err error) 
 	if err != nil {
 		return n, err
 	}
-	init := cluster.InitOptions{
+	init := member.InitOptions{
 		Dir: o.Config.DataDir, ClusterName: o.Backup.Manifest().ClusterName, ThirdVote: o.ThirdVote,
 		Invitation: o.Register, Generation: generation, Addresses: o.Addresses, Now: o.Now, Escrow: escrow,
-		Fill: func(d *cluster.Dir) error { return o.fill(ctx, d) },
+		Fill: func(d *member.Dir) error { return o.fill(ctx, d) },
 	}
-	d, err := cluster.Init(init)
+	d, err := member.Init(init)
 	if err != nil {
 		return n, err
 	}
@@ -92,8 +92,8 @@ func CheckRestore(ctx context.Context, o RestoreOptions) error {
 
 // check finds out what can be known before the long work begins. The generation
 // is the new cluster's, for its register.
-func (o *RestoreOptions) check(ctx context.Context) (e *cluster.Escrow, generation uint64, err error) {
-	if err := cluster.Vacant(o.Config.DataDir); err != nil {
+func (o *RestoreOptions) check(ctx context.Context) (e *member.Escrow, generation uint64, err error) {
+	if err := member.Vacant(o.Config.DataDir); err != nil {
 		return nil, 0, err
 	}
 	if err := o.checkRoom(); err != nil {
@@ -115,11 +115,11 @@ func (o *RestoreOptions) check(ctx context.Context) (e *cluster.Escrow, generati
 }
 
 // chooseVote takes the old cluster's third vote where no other is wanted.
-func (o *RestoreOptions) chooseVote(e *cluster.Escrow) error {
+func (o *RestoreOptions) chooseVote(e *member.Escrow) error {
 	if o.ThirdVote == "" {
-		o.ThirdVote = cluster.ThirdVote(o.Backup.Manifest().ThirdVote)
+		o.ThirdVote = member.ThirdVote(o.Backup.Manifest().ThirdVote)
 	}
-	if o.ThirdVote != cluster.ThirdVoteRegister {
+	if o.ThirdVote != member.ThirdVoteRegister {
 		o.Register = ""
 		return nil
 	}
@@ -134,7 +134,7 @@ func (o *RestoreOptions) chooseVote(e *cluster.Escrow) error {
 }
 
 // escrow returns the cluster's keys in the backup, nil without a passphrase.
-func (o *RestoreOptions) escrow(ctx context.Context) (*cluster.Escrow, error) {
+func (o *RestoreOptions) escrow(ctx context.Context) (*member.Escrow, error) {
 	b := o.Backup
 	if o.Passphrase == "" {
 		return nil, nil
@@ -146,7 +146,7 @@ func (o *RestoreOptions) escrow(ctx context.Context) (*cluster.Escrow, error) {
 	if err != nil {
 		return nil, err
 	}
-	var e cluster.Escrow
+	var e member.Escrow
 	if err := json.Unmarshal(text, &e); err != nil {
 		return nil, futago.Errorf(futago.CodeCorrupt, "the backup's keys are damaged").Wrap(err)
 	}
@@ -154,7 +154,7 @@ func (o *RestoreOptions) escrow(ctx context.Context) (*cluster.Escrow, error) {
 }
 
 // fill puts the history into a directory, or leaves nothing of it there.
-func (o *RestoreOptions) fill(ctx context.Context, d *cluster.Dir) (err error) {
+func (o *RestoreOptions) fill(ctx context.Context, d *member.Dir) (err error) {
 	defer func() {
 		if err == nil {
 			return

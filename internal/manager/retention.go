@@ -23,7 +23,7 @@ import (
 const purgeWait = 15 * time.Second
 
 // Purge deletes events. It restarts managers that have stopped for lack of space.
-func (s clusterService) Purge(ctx context.Context, a subject.Actor, req retention.PurgeRequest) (res retention.PurgeResult, err error) {
+func (s clusterService) Purge(ctx context.Context, a service.Actor, req retention.PurgeRequest) (res retention.PurgeResult, err error) {
 	if err := req.Validate(); err != nil {
 		return res, err
 	}
@@ -80,44 +80,44 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 	for _, ms := range st.Members {
 		switch l := ms.Local; {
 		case l.IntakePaused && ms.Member == st.Leader:
-			finding.Add(st, finding.IntakePaused.New())
+			clusterfact.Add(st, clusterfact.IntakePaused.New())
 		case l.LowSpace:
-			finding.Advise(st, finding.LowSpace.New(ms.Member, l.FreeBytes>>20))
+			clusterfact.Advise(st, clusterfact.LowSpace.New(ms.Member, l.FreeBytes>>20))
 		case l.DaysUntilFull > 0:
-			finding.Advise(st, finding.DiskFilling.New(ms.Member, l.DaysUntilFull))
+			clusterfact.Advise(st, clusterfact.DiskFilling.New(ms.Member, l.DaysUntilFull))
 		}
 	}
 	s, err := m.session()
 	if err != nil {
 		return
 	}
-	finding.AdviseText(st, m.dangling.Report(ctx, s.replica)...)
+	clusterfact.AdviseText(st, m.dangling.Report(ctx, s.replica)...)
 	m.inverted.Report(ctx, s.replica, st)
 	m.idleRules.Report(ctx, s.replica, st)
 	m.listedTargets.Report(ctx, s.replica, st)
 	m.origins.Report(ctx, s.replica, st)
 	st.Budget = m.budget.Use(ctx, s.replica)
-	finding.AdviseText(st, catalog.Exceeded(st.Budget)...)
+	clusterfact.AdviseText(st, catalog.Exceeded(st.Budget)...)
 	m.secrets.Report(ctx, s.replica, m.dir.Keys(), st)
 	ends, _ := enddates.Next(ctx, s.replica.Records()) // the replica's failure has its own finding
 	for _, end := range ends {
-		finding.Advise(st, end)
+		clusterfact.Advise(st, end)
 	}
 	decisions, _ := takeover.Decisions(ctx, s.replica) // as above
-	finding.Advise(st, decisions...)
+	clusterfact.Advise(st, decisions...)
 	term := m.leadership.Load()
 	if term != nil {
-		finding.Advise(st, term.Survivors.Findings()...)
-		finding.Advise(st, term.Monitors.Findings()...)
+		clusterfact.Advise(st, term.Survivors.Findings()...)
+		clusterfact.Advise(st, term.Monitors.Findings()...)
 	}
 	if term != nil && term.Groups != nil {
-		finding.Advise(st, term.Groups.LostPairs()...)
+		clusterfact.Advise(st, term.Groups.LostPairs()...)
 	}
 	backups.Report(ctx, s.replica.Records(), st)
 	history.Report(ctx, s.replica.Records(), st)
 	if st.ClusterVersion >= clusterversion.V2 {
 		if _, set, err := expiry.Policy(ctx, s.replica); err == nil && !set {
-			finding.Advise(st, finding.NoRetention.New())
+			clusterfact.Advise(st, clusterfact.NoRetention.New())
 		}
 	}
 }

@@ -99,7 +99,7 @@ func (s *site) flood(r *rand.Rand) (paused bool) {
 }
 
 func twoSmallDisks(t *testing.T) *site {
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	dir := s.dir(futago.MemberA) // already holds its identity
 	s.must(os.Rename(dir, dir+".new"))
 	s.smallDisk(futago.MemberA, 512)

@@ -17,9 +17,9 @@ import (
 func TestNew_Retired(t *testing.T) {
 	cfg := config.Default()
 	cfg.DataDir = filepath.Join(t.TempDir(), "a")
-	d, err := cluster.Init(cluster.InitOptions{
-		Dir: cfg.DataDir, ClusterName: "lab", ThirdVote: cluster.ThirdVoteManager, Now: time.Now(),
-		Addresses: cluster.Addresses{Cluster: "127.0.0.1:7701", API: "127.0.0.1:7700"},
+	d, err := member.Init(member.InitOptions{
+		Dir: cfg.DataDir, ClusterName: "lab", ThirdVote: member.ThirdVoteManager, Now: time.Now(),
+		Addresses: member.Addresses{Cluster: "127.0.0.1:7701", API: "127.0.0.1:7700"},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -22,7 +22,7 @@ const formType = "application/x-www-form-urlencoded"
 // newAdmin starts a pair and returns an admin at its leader.
 func newAdmin(t *testing.T) remote {
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister).steadyPair()
+	s := newSite(t, member.ThirdVoteRegister).steadyPair()
 	return s.awaitRecords(s.leader(futago.MemberA))
 }
 
@@ -166,7 +166,7 @@ func TestLimitedRole_References(t *testing.T) {
 func TestCutOffManagerHasNoRemoteAdmin(t *testing.T) {
 	tier.Lab(t)
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteManager)
+	s := newSite(t, member.ThirdVoteManager)
 	s.start(futago.MemberA)
 	s.join(futago.MemberA, futago.MemberB)
 	s.start(futago.MemberB)

@@ -25,7 +25,7 @@ func (s clusterService) SecretKey() keyring.SecretKey {
 }
 
 // RotateSecretKey stores a new key on every member before any of them seals with it.
-func (s clusterService) RotateSecretKey(ctx context.Context, a subject.Actor) error {
+func (s clusterService) RotateSecretKey(ctx context.Context, a service.Actor) error {
 	ses, err := s.m.session()
 	if err != nil {
 		return err

@@ -13,8 +13,8 @@ import (
 	"github.com/futago/futago/internal/test/tier"
 )
 
-func (s *site) keys(id futago.MemberID) *cluster.Keys {
-	d, err := cluster.OpenShared(s.dir(id))
+func (s *site) keys(id futago.MemberID) *member.Keys {
+	d, err := member.OpenShared(s.dir(id))
 	s.must(err)
 	return d.Keys()
 }
@@ -49,7 +49,7 @@ func TestRotateSecretKey(t *testing.T) {
 	node, err := os.ReadFile(filepath.Join(s.dir(leader), "node.json"))
 	s.must(err)
 	s.must(os.WriteFile(filepath.Join(stolen, "node.json"), node, 0o600))
-	thief, err := cluster.OpenShared(stolen)
+	thief, err := member.OpenShared(stolen)
 	s.must(err)
 	controller := s.keys(standby)
 
@@ -60,7 +60,7 @@ func TestRotateSecretKey(t *testing.T) {
 		}
 	}
 	sealed := s.storedSecrets(leader)
-	opens := func(who string, keys *cluster.Keys) {
+	opens := func(who string, keys *member.Keys) {
 		t.Helper()
 		var all string
 		for _, text := range sealed {

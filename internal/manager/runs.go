@@ -16,7 +16,7 @@ import (
 
 // OrderRuns implements [httpapi.RunBackend]. It fails with CodeNotFound when a target is
 // neither a node nor a scope.
-func (s service) OrderRuns(ctx context.Context, a httpapi.Actor, b futago.RunBatch, targets []futago.FacilityID) (o httpapi.OrderedRuns, err error) {
+func (s backend) OrderRuns(ctx context.Context, a httpapi.Actor, b futago.RunBatch, targets []futago.FacilityID) (o httpapi.OrderedRuns, err error) {
 	x, err := s.Repository(ctx)
 	if err != nil {
 		return o, err
@@ -37,7 +37,7 @@ func (s service) OrderRuns(ctx context.Context, a httpapi.Actor, b futago.RunBat
 
 // managed returns the managed nodes that targets stand for, each once, and which targets are
 // nodes that are not.
-func managed(x *repository.Index, targets []futago.FacilityID) (nodes, unmanaged []futago.FacilityID, err error) {
+func managed(x *node.Index, targets []futago.FacilityID) (nodes, unmanaged []futago.FacilityID, err error) {
 	for _, id := range targets {
 		n, node := x.Node(id)
 		if _, scope := x.Scope(id); !node && !scope {
@@ -64,7 +64,7 @@ func managed(x *repository.Index, targets []futago.FacilityID) (nodes, unmanaged
 }
 
 // StopRuns stops a run, or all of a batch.
-func (s service) StopRuns(ctx context.Context, a httpapi.Actor, name string, force bool) error {
+func (s backend) StopRuns(ctx context.Context, a httpapi.Actor, name string, force bool) error {
 	ses, err := s.m.session()
 	if err != nil {
 		return err
@@ -92,7 +92,7 @@ func (s service) StopRuns(ctx context.Context, a httpapi.Actor, name string, for
 const stopLimit = 200
 
 // Runs returns a page of runs.
-func (s service) Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage, error) {
+func (s backend) Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.RunPage{}, err
@@ -105,7 +105,7 @@ func (s service) Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage, e
 }
 
 // Run returns one run with its output.
-func (s service) Run(ctx context.Context, name string) (futago.Run, error) {
+func (s backend) Run(ctx context.Context, name string) (futago.Run, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.Run{}, err

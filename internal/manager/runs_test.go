@@ -112,7 +112,7 @@ func TestRuns_Targets(t *testing.T) {
 // TestJobUnit_Doubts: a unit may name what comes later, and whoever sets it is told.
 func TestJobUnit_Doubts(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	s.start(futago.MemberA)
 	s.leader(futago.MemberA)
 	s.nodes(futago.MemberA)

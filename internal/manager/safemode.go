@@ -16,7 +16,7 @@ import (
 )
 
 // EndSafeMode resumes everything that is suspended, and names it.
-func (s clusterService) EndSafeMode(ctx context.Context, a subject.Actor) (resumed []string, _ error) {
+func (s clusterService) EndSafeMode(ctx context.Context, a service.Actor) (resumed []string, _ error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -39,14 +39,14 @@ func (s clusterService) EndSafeMode(ctx context.Context, a subject.Actor) (resum
 // safeguardFindings names what this manager leaves out or holds back.
 func safeguardFindings(m *Manager) (list []*futago.Fact) {
 	for _, s := range m.guard.Suspensions() {
-		list = append(list, finding.Suspended.New(s.Object, fact.Sentence(s.String())))
+		list = append(list, clusterfact.Suspended.New(s.Object, fact.Sentence(s.String())))
 	}
 	panics := m.guard.Panics()
 	for _, name := range slices.Sorted(maps.Keys(panics)) {
-		list = append(list, finding.TaskPanicked.New(name, fact.Sentence(panics[name])))
+		list = append(list, clusterfact.TaskPanicked.New(name, fact.Sentence(panics[name])))
 	}
 	if doubt := m.clock.Doubt(m.node.Member); doubt != "" {
-		list = append(list, finding.ClockUnconfirmed.New(m.node.Member, fact.Sentence(doubt)))
+		list = append(list, clusterfact.ClockUnconfirmed.New(m.node.Member, fact.Sentence(doubt)))
 	}
 	return list
 }

@@ -141,7 +141,7 @@ rule_files: [rules.yml]
 scrape_configs: [{job_name: all, static_configs: [{targets: [%q, %q, %q, %q]}]}]
 alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]}
 `, db1.address, db2.address, files.address, shop.address, alertmanager.Listener.Addr()), 0o644))
-	imported, err := prometheus.Convert([]string{file}, prometheus.Site{Nodes: repository.New(nil, nil)})
+	imported, err := prometheus.Convert([]string{file}, prometheus.Site{Nodes: node.New(nil, nil)})
 	s.must(err)
 	for _, n := range imported.Nodes {
 		s.must(s.putNode(admin.at, n))

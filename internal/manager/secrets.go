@@ -20,7 +20,7 @@ import (
 const ofJobs = kinds.JobSecretPrefix
 
 // sealJobs encrypts the secrets of a unit. One that comes back masked stays as it is.
-func (s service) sealJobs(ctx context.Context, u futago.JobUnit) (futago.JobUnit, error) {
+func (s backend) sealJobs(ctx context.Context, u futago.JobUnit) (futago.JobUnit, error) {
 	var present futago.JobUnit
 	return u.WithSecrets(func(v *futago.JobVariable) (string, error) {
 		if *v.Value != futago.Masked {
@@ -65,7 +65,7 @@ func (m *Manager) sealForJobs(plain string) (string, error) {
 	return sealed.Reveal(), err
 }
 
-// sealedText finds what [jobs.SealedText] makes.
+// sealedText finds what [engine.SealedText] makes.
 var sealedText = regexp.MustCompile(`\{\{` + futago.SealedPrefix + `[A-Za-z0-9+/]+\}\}`)
 
 // openForJobs puts the secrets of jobs into a text, which is JSON perhaps. What cannot be

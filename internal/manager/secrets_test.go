@@ -51,7 +51,7 @@ func (s *site) ordered(at futago.MemberID, want ...string) (all string) {
 // TestSecretsOfJobs: agents get them, and nothing on a manager's disk or in an answer has them.
 func TestSecretsOfJobs(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	s.start(futago.MemberA)
 	s.leader(futago.MemberA)
 	s.must(s.putNode(futago.MemberA, futago.Node{ID: "db1", Platform: futago.PlatformLinux}))

@@ -21,13 +21,13 @@ import (
 // service is the manager as the API sees it: it validates, stamps and proposes
 // changes, and reads from this manager's own database. A standby takes no
 // changes: it names the leader, so that clients learn where to go.
-type service struct{ m *Manager }
+type backend struct{ m *Manager }
 
-var _ httpapi.Backend = service{}
+var _ httpapi.Backend = backend{}
 
-func (s service) Member() futago.MemberID { return s.m.node.Member }
+func (s backend) Member() futago.MemberID { return s.m.node.Member }
 
-func (s service) Leader() (futago.MemberID, string) {
+func (s backend) Leader() (futago.MemberID, string) {
 	ses, err := s.m.session()
 	if err != nil {
 		return "", ""
@@ -39,7 +39,7 @@ func (s service) Leader() (futago.MemberID, string) {
 	return id, s.m.dir.Node().Members[id].API
 }
 
-func (s service) Ready(context.Context) error {
+func (s backend) Ready(context.Context) error {
 	ses, err := s.m.session()
 	if err != nil {
 		return err
@@ -54,7 +54,7 @@ func (s service) Ready(context.Context) error {
 	return nil
 }
 
-func (s service) VerifyRead(ctx context.Context) error {
+func (s backend) VerifyRead(ctx context.Context) error {
 	ses, err := s.m.session()
 	if err != nil {
 		return err
@@ -62,7 +62,7 @@ func (s service) VerifyRead(ctx context.Context) error {
 	return ses.raft.VerifyRead(ctx)
 }
 
-func (s service) Events(ctx context.Context, q futago.EventQuery) (futago.EventPage, error) {
+func (s backend) Events(ctx context.Context, q futago.EventQuery) (futago.EventPage, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.EventPage{}, err
@@ -75,7 +75,7 @@ func (s service) Events(ctx context.Context, q futago.EventQuery) (futago.EventP
 	return page, ses.locate(ctx, page.Events)
 }
 
-func (s service) Event(ctx context.Context, id uint64) (futago.Event, error) {
+func (s backend) Event(ctx context.Context, id uint64) (futago.Event, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.Event{}, err
@@ -88,7 +88,7 @@ func (s service) Event(ctx context.Context, id uint64) (futago.Event, error) {
 	return located[0], ses.locate(ctx, located)
 }
 
-func (s service) Subscribe(ctx context.Context) <-chan struct{} {
+func (s backend) Subscribe(ctx context.Context) <-chan struct{} {
 	out := make(chan struct{}, 1)
 	// Taken before the receiver looks, here and below: a commit after that is told of.
 	changed := s.m.changed()
@@ -112,7 +112,7 @@ func (s service) Subscribe(ctx context.Context) <-chan struct{} {
 	return out
 }
 
-func (s service) RunChanges() uint64 {
+func (s backend) RunChanges() uint64 {
 	ses, err := s.m.session()
 	if err != nil {
 		return 0
@@ -121,7 +121,7 @@ func (s service) RunChanges() uint64 {
 }
 
 // propose sends a change through the log. A standby refuses and names the leader.
-func (s service) propose(ctx context.Context, p command.Proposal, a httpapi.Actor) error {
+func (s backend) propose(ctx context.Context, p command.Proposal, a httpapi.Actor) error {
 	ses, err := s.m.session()
 	if err != nil {
 		return err
@@ -158,7 +158,7 @@ func (s *session) await(ctx context.Context, index uint64) {
 }
 
 // standby names the leader if it is the other manager.
-func (s service) standby(ses *session) error {
+func (s backend) standby(ses *session) error {
 	leader, ok := ses.raft.Leader()
 	if !ok || leader == s.m.node.Member {
 		return nil
@@ -169,7 +169,7 @@ func (s service) standby(ses *session) error {
 	return e
 }
 
-func (s service) IntakeSettings(ctx context.Context) (futago.IntakeSettings, error) {
+func (s backend) IntakeSettings(ctx context.Context) (futago.IntakeSettings, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.IntakeSettings{}, err
@@ -188,7 +188,7 @@ func (s service) IntakeSettings(ctx context.Context) (futago.IntakeSettings, err
 	return set, nil
 }
 
-func (s service) PutIntakeSettings(ctx context.Context, a httpapi.Actor, want futago.IntakeSettings) (futago.IntakeSettings, error) {
+func (s backend) PutIntakeSettings(ctx context.Context, a httpapi.Actor, want futago.IntakeSettings) (futago.IntakeSettings, error) {
 	if err := want.Validate(); err != nil {
 		return futago.IntakeSettings{}, err
 	}
@@ -207,7 +207,7 @@ func (s service) PutIntakeSettings(ctx context.Context, a httpapi.Actor, want fu
 }
 
 // seal encrypts new secrets and keeps those that come back masked.
-func (s service) seal(want *futago.IntakeSettings, present futago.IntakeSettings) error {
+func (s backend) seal(want *futago.IntakeSettings, present futago.IntakeSettings) error {
 	old := map[string]futago.SNMPUser{}
 	for _, u := range present.SNMPUsers {
 		old[u.Name] = u
@@ -239,7 +239,7 @@ func (s service) seal(want *futago.IntakeSettings, present futago.IntakeSettings
 	return nil
 }
 
-func (s service) Users(ctx context.Context) ([]futago.User, error) {
+func (s backend) Users(ctx context.Context) ([]futago.User, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -247,7 +247,7 @@ func (s service) Users(ctx context.Context) ([]futago.User, error) {
 	return ses.store.Users(ctx)
 }
 
-func (s service) User(ctx context.Context, name string) (futago.User, error) {
+func (s backend) User(ctx context.Context, name string) (futago.User, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.User{}, err
@@ -255,7 +255,7 @@ func (s service) User(ctx context.Context, name string) (futago.User, error) {
 	return ses.store.User(ctx, name)
 }
 
-func (s service) PutUser(ctx context.Context, a httpapi.Actor, u futago.User, create bool) error {
+func (s backend) PutUser(ctx context.Context, a httpapi.Actor, u futago.User, create bool) error {
 	u.CreatedAt = s.m.now().UTC()
 	return setObjects(ctx, s, a, kinds.Users, func(ctx context.Context) ([]futago.User, error) {
 		stored, err := s.User(ctx, u.Name)
@@ -271,11 +271,11 @@ func (s service) PutUser(ctx context.Context, a httpapi.Actor, u futago.User, cr
 	})
 }
 
-func (s service) DeleteUser(ctx context.Context, a httpapi.Actor, name string) error {
+func (s backend) DeleteUser(ctx context.Context, a httpapi.Actor, name string) error {
 	return removeObject(ctx, s, a, kinds.Users, name)
 }
 
-func (s service) Tokens(ctx context.Context) ([]futago.Token, error) {
+func (s backend) Tokens(ctx context.Context) ([]futago.Token, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -284,7 +284,7 @@ func (s service) Tokens(ctx context.Context) ([]futago.Token, error) {
 }
 
 // FindTokens answers from memory, so that creating a token does not read all the others.
-func (s service) FindTokens(limit int, matches func(*futago.Token) bool) ([]futago.Token, error) {
+func (s backend) FindTokens(limit int, matches func(*futago.Token) bool) ([]futago.Token, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -293,7 +293,7 @@ func (s service) FindTokens(limit int, matches func(*futago.Token) bool) ([]futa
 }
 
 // Token answers from memory: most requests ask for one.
-func (s service) Token(_ context.Context, id string) (futago.Token, error) {
+func (s backend) Token(_ context.Context, id string) (futago.Token, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.Token{}, err
@@ -305,7 +305,7 @@ func (s service) Token(_ context.Context, id string) (futago.Token, error) {
 	return t, nil
 }
 
-func (s service) PutToken(ctx context.Context, a httpapi.Actor, t futago.Token) error {
+func (s backend) PutToken(ctx context.Context, a httpapi.Actor, t futago.Token) error {
 	t.CreatedAt, t.CreatedBy = s.m.now().UTC(), a.Name
 	if access.BuiltIn(t.Role) && !resource.RequestOf(ctx).DryRun { // it is new and refers to nothing, so it need not wait its turn
 		return s.propose(ctx, &command.PutToken{Token: t}, a)
@@ -313,7 +313,7 @@ func (s service) PutToken(ctx context.Context, a httpapi.Actor, t futago.Token) 
 	return setObjects(ctx, s, a, kinds.Tokens, given(t))
 }
 
-func (s service) DeleteToken(ctx context.Context, a httpapi.Actor, id string) error {
+func (s backend) DeleteToken(ctx context.Context, a httpapi.Actor, id string) error {
 	err := removeObject(ctx, s, a, kinds.Tokens, id)
 	if futago.CodeOf(err) == futago.CodeNotFound && !resource.RequestOf(ctx).DryRun {
 		// The drill of every release counts this reply as a committed write, so it must come from the log.
@@ -322,7 +322,7 @@ func (s service) DeleteToken(ctx context.Context, a httpapi.Actor, id string) er
 	return err
 }
 
-func (s service) IssueJoinToken(ctx context.Context, id futago.MemberID, ttl time.Duration) (string, error) {
+func (s backend) IssueJoinToken(ctx context.Context, id futago.MemberID, ttl time.Duration) (string, error) {
 	if s.m.cfg.APIListen == "" {
 		return "", futago.Errorf(futago.CodeInvalid, "this manager does not listen for joins").WithAction("set api_listen in its configuration")
 	}
@@ -355,7 +355,7 @@ func (m *Manager) dispossesses(ses *session, id futago.MemberID) error {
 		WithAction("bring its host back with its disk; if that is permanently lost, run futago recover --lost on the host of manager %s first", m.node.Member)
 }
 
-func (s service) SwitchLeader(ctx context.Context, a httpapi.Actor) error {
+func (s backend) SwitchLeader(ctx context.Context, a httpapi.Actor) error {
 	if work, planned := s.m.inMaintenance(ctx, s.m.node.Member.Peer()); planned && s.m.acting() {
 		return futago.Errorf(futago.CodeConflict, "%s", work).
 			WithAction("end that first: futago maintenance off --member %s", work.Member)
@@ -379,7 +379,7 @@ const moveTimeout = 12 * time.Second
 
 // MoveRegister works on either manager, and so also where the local operator is
 // at the standby.
-func (s service) MoveRegister(ctx context.Context, a httpapi.Actor, register, password string) error {
+func (s backend) MoveRegister(ctx context.Context, a httpapi.Actor, register, password string) error {
 	choice, err := registers.Parse(register)
 	if register == "" {
 		choice, err = s.m.presentRegister()
@@ -409,6 +409,6 @@ func (s service) MoveRegister(ctx context.Context, a httpapi.Actor, register, pa
 	return ses.raft.MoveRegister(ctx, choice.WithPassword(password).Encode())
 }
 
-func (s service) Status(ctx context.Context) (futago.ClusterStatus, error) {
+func (s backend) Status(ctx context.Context) (futago.ClusterStatus, error) {
 	return s.m.status(ctx), nil
 }

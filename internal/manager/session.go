@@ -81,7 +81,7 @@ func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
 	}
 	cfg.FoundWith(m.initialDocuments)
 	cfg.OnLeader, cfg.OnActing, cfg.OnLost = m.tether.now, m.acts, m.lost
-	if m.node.ThirdVote == cluster.ThirdVoteRegister {
+	if m.node.ThirdVote == member.ThirdVoteRegister {
 		vote, reg, err := m.register()
 		if err != nil {
 			return nil, err

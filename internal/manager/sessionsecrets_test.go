@@ -20,7 +20,7 @@ import (
 // The jobs early, late and search use no secret, but print those of their session.
 func TestJobPrintsSecretsOfItsSession(t *testing.T) {
 	t.Parallel()
-	s, ctx := newSite(t, cluster.ThirdVoteRegister), t.Context()
+	s, ctx := newSite(t, member.ThirdVoteRegister), t.Context()
 	s.start(futago.MemberA)
 	at, address := s.leader(futago.MemberA), netip.MustParseAddr("192.0.2.1")
 	s.must(s.putNode(at, futago.Node{ID: "web1", Platform: futago.PlatformLinux, HostNames: []string{"web1"}, Addresses: []netip.Addr{address}}))

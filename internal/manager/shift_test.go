@@ -51,7 +51,7 @@ func TestConsoleShift(t *testing.T) {
 		}
 	}))
 	t.Cleanup(shop.Close)
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	hosts := s.spawnPair()
 	admin := s.awaitRecords(s.leader(futago.MemberA))
 	at := admin.at

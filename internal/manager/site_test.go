@@ -44,7 +44,7 @@ type site struct {
 	root    string
 	hosts   map[futago.MemberID]string
 	running map[futago.MemberID]*running
-	kind    cluster.ThirdVote
+	kind    member.ThirdVote
 	mu      *sync.Mutex // guards metrics, which controllers renew, and room
 	metrics map[futago.MemberID]*prometheus.Registry
 	room    map[futago.MemberID]int // for agents
@@ -87,7 +87,7 @@ const (
 )
 
 // newSite makes manager a; nothing runs yet but the witness.
-func newSite(t testing.TB, kind cluster.ThirdVote) *site {
+func newSite(t testing.TB, kind member.ThirdVote) *site {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("runs whole members")
@@ -111,18 +111,18 @@ func newSite(t testing.TB, kind cluster.ThirdVote) *site {
 			}
 		}
 	})
-	o := cluster.InitOptions{
+	o := member.InitOptions{
 		Dir: s.dir(futago.MemberA), ClusterName: "test", ThirdVote: kind, Now: time.Now(), Addresses: s.addresses(futago.MemberA),
 	}
 	var inv witness.Invitation
-	if kind == cluster.ThirdVoteRegister {
+	if kind == member.ThirdVoteRegister {
 		inv = s.witness()
 		o.Invitation = inv.Encode()
 		s.invitation = o.Invitation
 	}
-	d, err := cluster.Init(o)
+	d, err := member.Init(o)
 	s.must(err)
-	if kind == cluster.ThirdVoteRegister {
+	if kind == member.ThirdVoteRegister {
 		reg, err := httpregister.New(httpregister.Options{Invitation: inv})
 		s.must(err)
 		_, err = thirdvote.Create(t.Context(), reg, futago.MemberA, register.Identity(d.Node().Identity()))
@@ -136,7 +136,7 @@ func newSite(t testing.TB, kind cluster.ThirdVote) *site {
 // newPair is a site with both managers running and nothing to wish for.
 func newPair(t *testing.T) *site {
 	t.Helper()
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	s.pair()
 	return s
 }
@@ -181,8 +181,8 @@ func (s *site) witness() witness.Invitation {
 
 func (s *site) dir(id futago.MemberID) string { return filepath.Join(s.root, string(id)) }
 
-func (s *site) addresses(id futago.MemberID) cluster.Addresses {
-	a := cluster.Addresses{Cluster: net.JoinHostPort(s.hosts[id], clusterPort), API: net.JoinHostPort(s.hosts[id], apiPort)}
+func (s *site) addresses(id futago.MemberID) member.Addresses {
+	a := member.Addresses{Cluster: net.JoinHostPort(s.hosts[id], clusterPort), API: net.JoinHostPort(s.hosts[id], apiPort)}
 	if id == futago.MemberW {
 		a.API = ""
 	}
@@ -265,7 +265,7 @@ func (s *site) join(at, id futago.MemberID) {
 			return c.Do(s.t.Context(), http.MethodPost, "/api/v1/join-tokens", "", map[string]string{"member": string(id), "valid": "1h"}, &issued)
 		})
 	})
-	d, err := cluster.Join(s.t.Context(), cluster.JoinOptions{Dir: s.dir(id), Token: issued.Token, Addresses: s.addresses(id), Now: time.Now()})
+	d, err := member.Join(s.t.Context(), member.JoinOptions{Dir: s.dir(id), Token: issued.Token, Addresses: s.addresses(id), Now: time.Now()})
 	s.must(err)
 	s.must(d.Close())
 }

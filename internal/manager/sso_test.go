@@ -24,7 +24,7 @@ import (
 
 // newSSOSite starts a pair whose clocks the returned function moves past a session's next check.
 func newSSOSite(t *testing.T) (admin remote, makeDue func()) {
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	var ahead atomic.Int64
 	s.now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 	s.steadyPair()

@@ -37,7 +37,7 @@ func secretNamesOf(units []futago.JobUnit) secretNames {
 
 // startedSecrets returns the secret variables of the units that are started. A pending
 // definition replaces the stored one.
-func (s service) startedSecrets(ctx context.Context, pending []futago.JobUnit, starts ...futago.JobStart) (secretNames, error) {
+func (s backend) startedSecrets(ctx context.Context, pending []futago.JobUnit, starts ...futago.JobStart) (secretNames, error) {
 	var units []futago.JobUnit
 	for _, start := range starts {
 		is := func(u futago.JobUnit) bool { return u.ID == start.Unit }
@@ -127,7 +127,7 @@ func (m *Manager) sealLiterals(text string) (string, error) {
 				if err != nil {
 					return "", err
 				}
-				literal = jobs.SealedText(futago.Secret(sealed))
+				literal = engine.SealedText(futago.Secret(sealed))
 			}
 			b.WriteString(literal + dates[i])
 		}
@@ -151,7 +151,7 @@ func (m *Manager) sealStarts(n secretNames, net, stored futago.Job) (_ futago.Jo
 	return net, failed
 }
 
-func (s service) sealTrigger(ctx context.Context, n secretNames, t futago.Trigger) (futago.JobStart, error) {
+func (s backend) sealTrigger(ctx context.Context, n secretNames, t futago.Trigger) (futago.JobStart, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return t.Start, err
@@ -164,7 +164,7 @@ func (s service) sealTrigger(ctx context.Context, n secretNames, t futago.Trigge
 }
 
 // maskRuns hides the secrets that runs passed to the sessions they started.
-func (s service) maskRuns(ctx context.Context, runs []futago.SessionRun) error {
+func (s backend) maskRuns(ctx context.Context, runs []futago.SessionRun) error {
 	var starts []futago.JobStart
 	for _, r := range runs {
 		if r.Start != nil && len(r.Start.Variables) > 0 {

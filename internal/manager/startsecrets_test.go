@@ -15,7 +15,7 @@ import (
 
 func TestSecretsStoredInClear(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	s.start(futago.MemberA)
 	s.leader(futago.MemberA)
 	s.must(s.putNode(futago.MemberA, futago.Node{ID: "db1", Platform: futago.PlatformLinux}))

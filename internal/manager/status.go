@@ -65,12 +65,12 @@ func (m *Manager) localStatus() local {
 
 // haltReason says why this member takes no part. Damaged data gets the advice to recover.
 func haltReason(err error) *futago.Fact {
-	if histories := fact.Find(fact.InError(err), finding.TwoHistories); histories != nil {
+	if histories := fact.Find(fact.InError(err), clusterfact.TwoHistories); histories != nil {
 		return histories
 	}
 	reason := fact.Of(err)
 	if futago.CodeOf(err) == futago.CodeCorrupt && fact.Is(reason, fact.Failure) {
-		return finding.Corrupt.New(reason)
+		return clusterfact.Corrupt.New(reason)
 	}
 	return reason
 }
@@ -81,18 +81,18 @@ func (m *Manager) status(ctx context.Context) futago.ClusterStatus {
 	lookBeforeBlaming(m.tether, &st)
 	m.placeGroups(ctx, &st)
 	placement := st.FindingFacts
-	finding.Set(&st)
+	clusterfact.Set(&st)
 	judge(&st)
 	if st.Redundancy == futago.RedundancyFull {
-		finding.Set(&st, append(safeguardFindings(m), st.FindingFacts...)...)
+		clusterfact.Set(&st, append(safeguardFindings(m), st.FindingFacts...)...)
 	} else {
-		finding.Add(&st, safeguardFindings(m)...)
+		clusterfact.Add(&st, safeguardFindings(m)...)
 	}
 	for _, s := range m.guard.Suspensions() {
 		st.Suspended = append(st.Suspended, s.Object.String())
 	}
 	m.advise(ctx, &st)
-	finding.Add(&st, placement...)
+	clusterfact.Add(&st, placement...)
 	// A missing drill lowers nothing, because a drill needs full redundancy.
 	if len(placement) > len(st.UntestedFenceDevices) && st.Redundancy == futago.RedundancyFull {
 		st.Redundancy = futago.RedundancySurvivesOne
@@ -114,8 +114,8 @@ func lookBeforeBlaming(t *tether, st *futago.ClusterStatus) {
 // quorumAdvice says why this manager has no quorum, or returns nil if it cannot tell.
 func quorumAdvice(ctx context.Context, m *Manager) *futago.Fact {
 	st := m.status(ctx)
-	cause := finding.Diagnosis(&st)
-	if fact.Is(cause, finding.ManagerSilent) { // that alone costs no quorum
+	cause := clusterfact.Diagnosis(&st)
+	if fact.Is(cause, clusterfact.ManagerSilent) { // that alone costs no quorum
 		cause = nil
 	}
 	return fact.All(cause, m.fence.Status().WaitingFact)
@@ -155,8 +155,8 @@ func (m *Manager) members(ctx context.Context) futago.ClusterStatus {
 	}
 	st.ThirdVote = m.thirdVote(&st, answers)
 	requirePeerVote(&st, answers[m.node.Member.Peer()])
-	finding.Add(&st, placementFindings(answers)...)
-	finding.Add(&st, settingFindings(answers)...)
+	clusterfact.Add(&st, placementFindings(answers)...)
+	clusterfact.Add(&st, settingFindings(answers)...)
 	m.fence.view(ctx, answers).describe(&st)
 	st.Maintenance = m.maintenance(ctx)
 	if p, ok := m.cfg.Timing.Promise(); ok {
@@ -182,9 +182,9 @@ func (a *answer) fill(ms *futago.MemberStatus) {
 // thirdVote describes the third vote as this member sees it, or as the leader
 // does where this one does not look.
 func (m *Manager) thirdVote(st *futago.ClusterStatus, answers map[futago.MemberID]answer) futago.ThirdVoteStatus {
-	if m.node.ThirdVote == cluster.ThirdVoteManager {
+	if m.node.ThirdVote == member.ThirdVoteManager {
 		w := answers[futago.MemberW]
-		tv := futago.ThirdVoteStatus{Kind: string(cluster.ThirdVoteManager), ReadAt: st.Now, Reachable: w.err == nil && w.local.State == stateRunning}
+		tv := futago.ThirdVoteStatus{Kind: string(member.ThirdVoteManager), ReadAt: st.Now, Reachable: w.err == nil && w.local.State == stateRunning}
 		switch {
 		case w.err != nil:
 			tv.Problem = problem(w.err)
@@ -290,7 +290,7 @@ func (m *Manager) registerName() string {
 
 // registerPlace is the kind of register for a status, and where it is, for people.
 func (m *Manager) registerPlace() (kind, address string) {
-	kind = string(cluster.ThirdVoteRegister)
+	kind = string(member.ThirdVoteRegister)
 	c, err := m.presentRegister()
 	switch {
 	case err != nil:

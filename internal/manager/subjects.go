@@ -25,36 +25,36 @@ func newServices(m *Manager) *serve.Services {
 		Courier:   m.courier(),
 		Turn:      m.editing,
 		Budget:    m.budget,
-		Leads:     service{m}.leads,
+		Leads:     backend{m}.leads,
 		Fetch:     m.link.Fetch,
-		AgentList: service{m}.Agents,
+		AgentList: backend{m}.Agents,
 		Packages:  fleet.FilesOf(m.cfg.DataDir),
 		CA:        m.dir.Keys().CACertPEM,
 
 		AwaitLeader: func(ctx context.Context) error { return awaitCurrent(ctx, m) },
 		Logs:        func() *logs.Store { return m.logs },
 		AgentSkew:   func(id string) time.Duration { return m.agents.Skew(id) },
-		Term: func() *leader.Term {
+		Term: func() *term.Term {
 			l := m.leadership.Load()
 			if l == nil {
 				return nil
 			}
 			return l.Term
 		},
-		Propose: func(ctx context.Context, p command.Proposal, a subject.Actor) error {
-			return service{m}.propose(ctx, p, httpapi.Actor(a))
+		Propose: func(ctx context.Context, p command.Proposal, a service.Actor) error {
+			return backend{m}.propose(ctx, p, httpapi.Actor(a))
 		},
 		ReportHostGuests: m.reportGuests,
 		ReportGuests: func(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error) {
-			return reportAgentGuests(ctx, service{m}, a, r)
+			return reportAgentGuests(ctx, backend{m}, a, r)
 		},
 	})
 }
 
 // subjectsOf returns the services that the API calls.
-func subjectsOf(m *Manager) subject.Services {
-	return subject.Services{
-		Objects:  objectService{m.services.Objects, service{m}},
+func subjectsOf(m *Manager) service.Services {
+	return service.Services{
+		Objects:  objectService{m.services.Objects, backend{m}},
 		Alerts:   m.services.Alerts,
 		Monitors: m.services.Monitors,
 		Jobs:     m.services.Jobs,
@@ -65,7 +65,7 @@ func subjectsOf(m *Manager) subject.Services {
 	}
 }
 
-// clusterService implements [subject.Cluster], which needs the manager itself.
+// clusterService implements [service.Cluster], which needs the manager itself.
 type clusterService struct{ m *Manager }
 
 // accountService adds this manager's audit trail to the sign-ins.
@@ -77,17 +77,17 @@ type accountService struct {
 // objectService adds the kinds that the released Backend prepares to the declared ones.
 type objectService struct {
 	serve.Objects
-	released service
+	released backend
 }
 
-func (s objectService) SetJobUnits(ctx context.Context, a subject.Actor, list []futago.JobUnit) ([]string, error) {
+func (s objectService) SetJobUnits(ctx context.Context, a service.Actor, list []futago.JobUnit) ([]string, error) {
 	return s.released.SetJobUnits(ctx, httpapi.Actor(a), list)
 }
 
-func (s objectService) SetTriggers(ctx context.Context, a subject.Actor, list []futago.Trigger) ([]string, error) {
+func (s objectService) SetTriggers(ctx context.Context, a service.Actor, list []futago.Trigger) ([]string, error) {
 	return s.released.SetTriggers(ctx, httpapi.Actor(a), list)
 }
 
-func (s objectService) SetGroups(ctx context.Context, a subject.Actor, list []futago.Group) ([]string, error) {
+func (s objectService) SetGroups(ctx context.Context, a service.Actor, list []futago.Group) ([]string, error) {
 	return nil, serve.SetObjects(ctx, s.Host, a, kinds.Groups, given(list...))
 }

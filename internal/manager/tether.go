@@ -25,22 +25,22 @@ import (
 // the host's status the other way. A manager never outlives its tether.
 type tether struct {
 	m    *Manager
-	conn *control.Conn
+	conn *controllerlink.Conn
 	kick chan struct{} // the next pulse is due now
 
 	mu     sync.Mutex // guards what follows
 	watch  *supervise.Watch
 	next   uint64 // id of the next question
-	asked  map[uint64]chan control.Answer
-	latest control.Answer
+	asked  map[uint64]chan controllerlink.Answer
+	latest controllerlink.Answer
 	// refreshed is when latest was last received or asked for.
 	refreshed time.Time
 }
 
-func newTether(m *Manager, c *control.Conn) *tether {
+func newTether(m *Manager, c *controllerlink.Conn) *tether {
 	t := m.cfg.Timing.Timers()
 	return &tether{
-		m: m, conn: c, kick: make(chan struct{}, 1), watch: supervise.NewWatch(t.Hang, t.Pulse()), asked: map[uint64]chan control.Answer{},
+		m: m, conn: c, kick: make(chan struct{}, 1), watch: supervise.NewWatch(t.Hang, t.Pulse()), asked: map[uint64]chan controllerlink.Answer{},
 	}
 }
 
@@ -72,11 +72,11 @@ func (t *tether) receive(ctx context.Context) error {
 
 // take does what the controller asks for. Nothing here waits for long, for the next
 // message may be the more urgent one.
-func (t *tether) take(ctx context.Context, msg control.Message) {
+func (t *tether) take(ctx context.Context, msg controllerlink.Message) {
 	switch {
 	case msg.Beat:
 		t.mu.Lock()
-		t.watch.Alive(control.Now())
+		t.watch.Alive(controllerlink.Now())
 		t.mu.Unlock()
 	case msg.Answer != nil:
 		t.mu.Lock()
@@ -116,7 +116,7 @@ func (t *tether) beat(ctx context.Context) error {
 		pulse := t.m.pulse()
 		pulse.Instance = t.m.fence.pulsed(pulse.Leader)
 		// A controller that does not read is frozen; the next pulse says all again.
-		if err := t.conn.Send(control.Message{Pulse: pulse}); err != nil && !errors.Is(err, control.ErrFull) {
+		if err := t.conn.Send(controllerlink.Message{Pulse: pulse}); err != nil && !errors.Is(err, controllerlink.ErrFull) {
 			if ctx.Err() != nil {
 				return nil //nolint:nilerr // the link ends with the manager
 			}
@@ -145,11 +145,11 @@ func (t *tether) beat(ctx context.Context) error {
 func (t *tether) hung() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return controllerHangs(t.watch, t.m.cfg.Timing.Timers().Hang, control.Now(), os.Getppid())
+	return controllerHangs(t.watch, t.m.cfg.Timing.Timers().Hang, controllerlink.Now(), os.Getppid())
 }
 
 // controllerHangs gives more time to a controller that is only waiting for a CPU.
-func controllerHangs(w *supervise.Watch, hang time.Duration, now control.Instant, pid int) bool {
+func controllerHangs(w *supervise.Watch, hang time.Duration, now controllerlink.Instant, pid int) bool {
 	w.SetLimit(hang)
 	if _, silent := w.Hung(now); !silent {
 		return false
@@ -180,10 +180,10 @@ func (t *tether) showSettings(ctx context.Context) error {
 		if s != shown && s != nil {
 			b, err := json.Marshal(s)
 			if err == nil {
-				err = atomicfile.Write(t.m.dir.Path(control.SettingsFile), b, 0o600)
+				err = atomicfile.Write(t.m.dir.Path(controllerlink.SettingsFile), b, 0o600)
 			}
 			if err == nil {
-				err = t.conn.Send(control.Message{Settings: &s.Revision})
+				err = t.conn.Send(controllerlink.Message{Settings: &s.Revision})
 			}
 			if err != nil {
 				t.m.log.Warn("the controller does not have the current intake settings", "err", err)
@@ -221,7 +221,7 @@ func (t *tether) showSwitches(ctx context.Context) {
 			if !moved || w.Term <= shown || ago > memory {
 				continue
 			}
-			if err := t.conn.Send(control.Message{Switched: &control.Switched{At: control.Now().Before(ago), Cause: w.Cause}}); err != nil {
+			if err := t.conn.Send(controllerlink.Message{Switched: &controllerlink.Switched{At: controllerlink.Now().Before(ago), Cause: w.Cause}}); err != nil {
 				break
 			}
 			shown = w.Term
@@ -235,15 +235,15 @@ const askLimit = 250 * time.Millisecond
 
 // host asks the controller for its status. The last known one is returned when it
 // does not answer soon.
-func (t *tether) host() control.Answer {
-	a, _ := t.ask(context.Background(), control.Ask{}, askLimit)
+func (t *tether) host() controllerlink.Answer {
+	a, _ := t.ask(context.Background(), controllerlink.Ask{}, askLimit)
 	return a
 }
 
 // lookAtSelf is host after a fresh look at this host's network and name resolution. A look that
 // is under way may come first. It reports false if the controller does not answer.
-func (t *tether) lookAtSelf() (_ control.Answer, fresh bool) {
-	return t.ask(context.Background(), control.Ask{Fresh: true}, lookLimit)
+func (t *tether) lookAtSelf() (_ controllerlink.Answer, fresh bool) {
+	return t.ask(context.Background(), controllerlink.Ask{Fresh: true}, lookLimit)
 }
 
 // lookLimit bounds the wait for a fresh look.
@@ -251,13 +251,13 @@ const lookLimit = 2*selfcheck.Timeout + askLimit
 
 // networkFaulty is lookAtSelf for the third vote. Without an answer, the last one counts.
 func (t *tether) networkFaulty(ctx context.Context) bool {
-	a, _ := t.ask(ctx, control.Ask{Fresh: true, NetworkOnly: true}, lookLimit)
+	a, _ := t.ask(ctx, controllerlink.Ask{Fresh: true, NetworkOnly: true}, lookLimit)
 	return selfcheck.NetworkFails(a.Host.Checks)
 }
 
 // networkWasFaulty does not wait: it reads the last answer, and asks for the next.
 func (t *tether) networkWasFaulty() bool {
-	_ = t.conn.Send(control.Message{Ask: &control.Ask{}}) // the next call asks again
+	_ = t.conn.Send(controllerlink.Message{Ask: &controllerlink.Ask{}}) // the next call asks again
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return selfcheck.NetworkFails(t.latest.Host.Checks)
@@ -276,19 +276,19 @@ func (t *tether) peerDiskWasFaulty() bool {
 	}
 	t.mu.Unlock()
 	if stale {
-		_ = t.conn.Send(control.Message{Ask: &control.Ask{}}) // a later call asks again
+		_ = t.conn.Send(controllerlink.Message{Ask: &controllerlink.Ask{}}) // a later call asks again
 	}
 	return faulty
 }
 
-func (t *tether) ask(ctx context.Context, q control.Ask, limit time.Duration) (_ control.Answer, answered bool) {
-	ch := make(chan control.Answer, 1)
+func (t *tether) ask(ctx context.Context, q controllerlink.Ask, limit time.Duration) (_ controllerlink.Answer, answered bool) {
+	ch := make(chan controllerlink.Answer, 1)
 	t.mu.Lock()
 	t.next++
 	q.ID = t.next
 	t.asked[q.ID] = ch
 	t.mu.Unlock()
-	if err := t.conn.Send(control.Message{Ask: &q}); err == nil {
+	if err := t.conn.Send(controllerlink.Message{Ask: &q}); err == nil {
 		select {
 		case a := <-ch:
 			return a, true

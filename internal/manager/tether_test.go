@@ -31,7 +31,7 @@ func TestTether_SettingsOutliveTheManager(t *testing.T) {
 		set["sources"] = []futago.SourceRule{{Source: netip.MustParsePrefix(mark + "/32"), Charset: "euc-jp"}}
 		return c.Do(t.Context(), http.MethodPut, "/api/v1/settings/intake", newKey(), set, nil)
 	}))
-	path := filepath.Join(s.dir(l), control.SettingsFile)
+	path := filepath.Join(s.dir(l), controllerlink.SettingsFile)
 	known := func() error {
 		b, err := os.ReadFile(path)
 		if err == nil && !bytes.Contains(b, []byte(mark)) {

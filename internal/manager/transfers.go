@@ -41,7 +41,7 @@ func (m *Manager) roomFor(bytes int64) error {
 
 // granted returns the session, and the step of a transfer that a run is. Nobody but the
 // agent that was granted the run may take it, and only while it runs.
-func (s service) granted(ctx context.Context, a futago.Agent, run, step string) (*session, *futago.JobTransfer, error) {
+func (s backend) granted(ctx context.Context, a futago.Agent, run, step string) (*session, *futago.JobTransfer, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, nil, err
@@ -63,7 +63,7 @@ func (s service) granted(ctx context.Context, a futago.Agent, run, step string) 
 	return ses, task.Transfer, nil
 }
 
-func (s service) PutAgentFile(ctx context.Context, a futago.Agent, run, part string, size, whole int64, data io.Reader) error {
+func (s backend) PutAgentFile(ctx context.Context, a futago.Agent, run, part string, size, whole int64, data io.Reader) error {
 	ses, _, err := s.granted(ctx, a, run, futago.JobSend)
 	if err != nil {
 		return err
@@ -77,7 +77,7 @@ func (s service) PutAgentFile(ctx context.Context, a futago.Agent, run, part str
 	return s.m.transfers.Replicate(ctx, run, part, size, whole)
 }
 
-func (s service) AgentFile(ctx context.Context, a futago.Agent, run, part string) (io.ReadCloser, int64, error) {
+func (s backend) AgentFile(ctx context.Context, a futago.Agent, run, part string) (io.ReadCloser, int64, error) {
 	ses, t, err := s.granted(ctx, a, run, futago.JobReceive)
 	if err != nil {
 		return nil, 0, err

@@ -27,11 +27,11 @@ type surroundings struct {
 	calendars   map[string]*calendar.Calendar
 	definitions []futago.Calendar
 	units       []futago.JobUnit
-	nodes       *repository.Index
+	nodes       *node.Index
 }
 
 // surroundings returns those of all triggers.
-func (s service) surroundings(ctx context.Context) (w surroundings, err error) {
+func (s backend) surroundings(ctx context.Context) (w surroundings, err error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return w, err
@@ -44,7 +44,7 @@ func (s service) surroundings(ctx context.Context) (w surroundings, err error) {
 }
 
 // surroundingsOf returns surroundings that have only the units of some triggers.
-func (s service) surroundingsOf(ctx context.Context, set []futago.Trigger) (w surroundings, err error) {
+func (s backend) surroundingsOf(ctx context.Context, set []futago.Trigger) (w surroundings, err error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return w, err
@@ -75,13 +75,13 @@ func (s service) surroundingsOf(ctx context.Context, set []futago.Trigger) (w su
 }
 
 // fit makes a trigger ready, and checks it against its unit.
-func (w *surroundings) fit(t futago.Trigger) (*triggers.Trigger, error) {
+func (w *surroundings) fit(t futago.Trigger) (*trigger.Trigger, error) {
 	x, _, err := serve.FitTrigger(t, w.calendars, w.units)
 	return x, err
 }
 
 // arm makes a trigger ready, and says what would keep it from starting anything.
-func (w *surroundings) arm(t futago.Trigger) (*triggers.Trigger, error) {
+func (w *surroundings) arm(t futago.Trigger) (*trigger.Trigger, error) {
 	x, err := w.fit(t)
 	if err != nil {
 		return x, err
@@ -102,7 +102,7 @@ func (w *surroundings) arm(t futago.Trigger) (*triggers.Trigger, error) {
 	return x, nil
 }
 
-func (s service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err error) {
+func (s backend) Triggers(ctx context.Context) (list []futago.TriggerStatus, err error) {
 	w, err := s.surroundings(ctx)
 	if err != nil {
 		return nil, err
@@ -153,7 +153,7 @@ func (s service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 }
 
 // oldAgents asks the leader only if a trigger watches files. The triggers are also listed while no manager leads.
-func (s service) oldAgents(ctx context.Context, all []futago.Trigger) filecheck.OldAgents {
+func (s backend) oldAgents(ctx context.Context, all []futago.Trigger) filecheck.OldAgents {
 	if !slices.ContainsFunc(all, func(t futago.Trigger) bool { return t.File != nil }) {
 		return nil
 	}
@@ -162,7 +162,7 @@ func (s service) oldAgents(ctx context.Context, all []futago.Trigger) filecheck.
 }
 
 // earlyClocks warns of the times of day that have passed when a trigger starts its unit, if that is among some.
-func earlyClocks(x *triggers.Trigger, units []futago.JobUnit, now time.Time) (list []string) {
+func earlyClocks(x *trigger.Trigger, units []futago.JobUnit, now time.Time) (list []string) {
 	i := slices.IndexFunc(units, func(u futago.JobUnit) bool { return u.ID == x.Start.Unit })
 	if i < 0 {
 		return nil
@@ -174,7 +174,7 @@ func earlyClocks(x *triggers.Trigger, units []futago.JobUnit, now time.Time) (li
 }
 
 // scheduleDoubts is earlyClocks for all stored schedules.
-func (s service) scheduleDoubts(ctx context.Context, units []futago.JobUnit) (list []string, _ error) {
+func (s backend) scheduleDoubts(ctx context.Context, units []futago.JobUnit) (list []string, _ error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -193,7 +193,7 @@ func (s service) scheduleDoubts(ctx context.Context, units []futago.JobUnit) (li
 			continue
 		}
 		list = append(list, unfitRuns(&units[i], &t, serve.TriggerState(states, t.Name))...)
-		x, invalid := triggers.New(t, calendars)
+		x, invalid := trigger.New(t, calendars)
 		if invalid != nil { // futago triggers reports it
 			continue
 		}
@@ -204,7 +204,7 @@ func (s service) scheduleDoubts(ctx context.Context, units []futago.JobUnit) (li
 	return list, cmp.Or(errTriggers, errCalendars, errStates, err)
 }
 
-func (s service) Trigger(ctx context.Context, name string) (t futago.Trigger, err error) {
+func (s backend) Trigger(ctx context.Context, name string) (t futago.Trigger, err error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return t, err
@@ -220,13 +220,13 @@ func (s service) Trigger(ctx context.Context, name string) (t futago.Trigger, er
 	return t, nil
 }
 
-func (s service) PutTrigger(ctx context.Context, a httpapi.Actor, t futago.Trigger) error {
+func (s backend) PutTrigger(ctx context.Context, a httpapi.Actor, t futago.Trigger) error {
 	_, err := s.SetTriggers(ctx, a, []futago.Trigger{t})
 	return err
 }
 
 // SetTriggers sets triggers, all or none.
-func (s service) SetTriggers(ctx context.Context, a httpapi.Actor, list []futago.Trigger) ([]string, error) {
+func (s backend) SetTriggers(ctx context.Context, a httpapi.Actor, list []futago.Trigger) ([]string, error) {
 	var overlaps []string
 	err := setObjects(ctx, s, a, kinds.Triggers, func(ctx context.Context) ([]futago.Trigger, error) {
 		if err := checkPatterns(ctx, s, kinds.Triggers, list, func(t *futago.Trigger) string { return t.Name }); err != nil {
@@ -252,7 +252,7 @@ func (s service) SetTriggers(ctx context.Context, a httpapi.Actor, list []futago
 }
 
 // prepareTrigger seals a trigger's secrets and validates it.
-func (s service) prepareTrigger(ctx context.Context, w *surroundings, names secretNames, t *futago.Trigger) (err error) {
+func (s backend) prepareTrigger(ctx context.Context, w *surroundings, names secretNames, t *futago.Trigger) (err error) {
 	if t.Start, err = s.sealTrigger(ctx, names, *t); err != nil {
 		return err
 	}
@@ -274,14 +274,14 @@ func (s service) prepareTrigger(ctx context.Context, w *surroundings, names secr
 	return nil
 }
 
-func (s service) DeleteTrigger(ctx context.Context, a httpapi.Actor, name string) error {
+func (s backend) DeleteTrigger(ctx context.Context, a httpapi.Actor, name string) error {
 	return removeObject(ctx, s, a, kinds.Triggers, name)
 }
 
 // maxPlan bounds a part of a plan.
 const maxPlan = 1000
 
-func (s service) PlanTriggers(ctx context.Context, from, until time.Time) (p futago.TriggerPlan, err error) {
+func (s backend) PlanTriggers(ctx context.Context, from, until time.Time) (p futago.TriggerPlan, err error) {
 	w, err := s.surroundings(ctx)
 	if err != nil {
 		return p, err
@@ -345,7 +345,7 @@ func (w *surroundings) skipped(start futago.JobStart, at time.Time) string {
 
 // warnOfEdit tells the client what a trigger's new schedule does to its days.
 func (w *surroundings) warnOfEdit(ctx context.Context, before, next futago.Trigger, now time.Time) {
-	old, _ := triggers.New(before, w.calendars) // nil if it was not valid
+	old, _ := trigger.New(before, w.calendars) // nil if it was not valid
 	x, u, _ := serve.FitTrigger(next, w.calendars, w.units)
 	if u == nil {
 		return

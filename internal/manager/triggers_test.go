@@ -48,7 +48,7 @@ func (s *site) startedBy(at futago.MemberID, trigger, value string) (list []stri
 // each of them starts one session.
 func TestTriggers_OverASwitch(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	var ahead atomic.Int64
 	s.now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 	s.change = func(_ futago.MemberID, c *config.Config) { c.Timing.Heartbeat = futago.Duration(time.Second) } // a busy machine switches often enough
@@ -135,7 +135,7 @@ limit: {sessions: 1000, within: 1h}
 // session, and the rest is reported.
 func TestTriggers_Misfire(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	var ahead atomic.Int64
 	s.now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 	a := futago.MemberA

@@ -15,15 +15,15 @@ func (j *judgement) versions() {
 		if ms.Reachable {
 			newest = max(newest, ms.Local.Supports)
 			builds[ms.Local.Version] = true
-			members = append(members, finding.Build.New(ms.Member, ms.Local.Version))
+			members = append(members, clusterfact.Build.New(ms.Member, ms.Local.Version))
 		}
 	}
 	for _, ms := range j.st.Members {
 		if ms.Reachable && ms.Local.Supports < newest {
-			j.find(finding.MixedVersions.New(ms.Member, ms.Local.Supports, newest))
+			j.find(clusterfact.MixedVersions.New(ms.Member, ms.Local.Supports, newest))
 		}
 	}
 	if len(builds) > 1 {
-		j.find(finding.MixedBuilds.New(members))
+		j.find(clusterfact.MixedBuilds.New(members))
 	}
 }

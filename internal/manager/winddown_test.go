@@ -26,7 +26,7 @@ func TestStoppingLeader_MissesNoAgentAndLosesNoSample(t *testing.T) {
 		fmt.Fprintln(w, "scrape_number", scrapes.Add(1))
 	}))
 	t.Cleanup(exporter.Close)
-	s := newSite(t, cluster.ThirdVoteRegister)
+	s := newSite(t, member.ThirdVoteRegister)
 	// A manager hands over once its stopping controller has been silent for a heartbeat timeout.
 	s.change = func(_ futago.MemberID, c *config.Config) { c.Timing.Heartbeat = futago.Duration(2 * time.Second) }
 	s.pair()

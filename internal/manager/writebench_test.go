@@ -98,7 +98,7 @@ func timeWrites(b *testing.B, count int, write func(i int)) {
 func BenchmarkWrites(b *testing.B) {
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = w.Write([]byte(r.URL.Path)) }))
 	defer web.Close()
-	s := newSite(b, cluster.ThirdVoteRegister)
+	s := newSite(b, member.ThirdVoteRegister)
 	s.change = func(_ futago.MemberID, c *config.Config) { c.Timing.Heartbeat = futago.Duration(time.Second) }
 	s.start(futago.MemberA)
 	admin := s.awaitRecords(s.leader(futago.MemberA))

@@ -96,7 +96,7 @@ func (c *Credential) validate() error {
 	}
 	if s := c.SNMP; s != nil {
 		if err := cmp.Or(require((s.Community == "") != (s.User == nil), "snmp: needs either community or user"),
-			require(len(s.Community) <= maxBytes, "snmp.community: is longer than 255 bytes"), repository.CheckSNMP(s.Access())); err != nil {
+			require(len(s.Community) <= maxBytes, "snmp.community: is longer than 255 bytes"), node.CheckSNMP(s.Access())); err != nil {
 			return err
 		}
 	}
@@ -131,7 +131,7 @@ func CredentialRefs(names []string) (refs []resource.Ref) {
 
 // CredentialsOf lists a node's own credentials, and then those of its scopes: the deepest
 // first, and equally deep ones by ID.
-func CredentialsOf(nodes *repository.Index, n *futago.Node) []string {
+func CredentialsOf(nodes *node.Index, n *futago.Node) []string {
 	depth := func(s futago.Scope) (d int) {
 		for ; s.Parent != ""; d++ {
 			s, _ = nodes.Scope(s.Parent)
@@ -139,7 +139,7 @@ func CredentialsOf(nodes *repository.Index, n *futago.Node) []string {
 		return d
 	}
 	var scopes []futago.Scope
-	for _, id := range slices.DeleteFunc(nodes.ScopesOf(n.ID), repository.BuiltIn) {
+	for _, id := range slices.DeleteFunc(nodes.ScopesOf(n.ID), node.BuiltIn) {
 		if s, _ := nodes.Scope(id); len(s.Credentials) > 0 {
 			scopes = append(scopes, s)
 		}

@@ -32,7 +32,7 @@ type Exception struct {
 // so it stores each new one between the less and the more specific. The others keep their order.
 type Exceptions struct {
 	Monitor *Monitor
-	Nodes   *repository.Index
+	Nodes   *node.Index
 	Node    futago.FacilityID
 }
 

@@ -17,7 +17,7 @@ func exceptionsOfDB1(t *testing.T, fields string) monitoring.Exceptions {
 	t.Helper()
 	m := monitoringtest.Parse(t, "disk: {}, thresholds: {used_percent: {warning: 80}}, "+fields)
 	m.On = "db"
-	nodes := repository.New([]futago.Node{{ID: "db1"}, {ID: "db2"}}, []futago.Scope{{ID: "db", Nodes: []futago.FacilityID{"db1", "db2"}}})
+	nodes := node.New([]futago.Node{{ID: "db1"}, {ID: "db2"}}, []futago.Scope{{ID: "db", Nodes: []futago.FacilityID{"db1", "db2"}}})
 	return monitoring.Exceptions{Monitor: m, Nodes: nodes, Node: "db1"}
 }
 

@@ -117,7 +117,7 @@ func TestLabelsOfValues(t *testing.T) {
 }
 
 func TestChoiceOfOnePort(t *testing.T) {
-	nodes := repository.New([]futago.Node{{ID: "n1"}}, nil)
+	nodes := node.New([]futago.Node{{ID: "n1"}}, nil)
 	h := newPortHistory(t, "snmp: {table: interfaces, links: important}")
 	choose := func(choice monitoring.LinkAlerts) {
 		m := h.policy.Monitor

@@ -54,7 +54,7 @@ func TestOverrideCoversARepeatedName(t *testing.T) {
 		"overrides: [" + byName + "," + byKey + "]":   alert.Warning,
 		"overrides: [" + byKey + "," + byName + "]":   alert.Warning,
 	} {
-		p, _ := monitoring.NewPolicy(monitoringtest.Parse(t, "command: {run: [x]}, "+settings)).ForNode(new(repository.Index), "n1")
+		p, _ := monitoring.NewPolicy(monitoringtest.Parse(t, "command: {run: [x]}, "+settings)).ForNode(new(node.Index), "n1")
 		item := monitoring.Item{Key: "orders"}
 		if got := p.Judge(monitoring.Result{item.With("value", 1), item.With("value", 9)}.Bounded()); len(got) != 2 || got[1].Priority != want {
 			t.Errorf("%s: got %+v", settings, got)

@@ -85,7 +85,7 @@ func observe(s *monitoring.State, p *monitoring.Policy, results string) string {
 
 func policy(t *testing.T, fields string) *monitoring.Policy {
 	m := monitoringtest.Parse(t, "command: {run: [x]}, thresholds: {value: {warning: 80, critical: 90, recover: 70}}, "+fields)
-	p, _ := monitoring.NewPolicy(m).ForNode(repository.New([]futago.Node{{ID: "n1", Platform: futago.PlatformLinux}}, nil), "n1")
+	p, _ := monitoring.NewPolicy(m).ForNode(node.New([]futago.Node{{ID: "n1", Platform: futago.PlatformLinux}}, nil), "n1")
 	return p
 }
 

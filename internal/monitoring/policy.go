@@ -30,7 +30,7 @@ func NewPolicy(m *Monitor) *Policy {
 }
 
 // ForNode applies a node's overrides, and reports whether they and its use leave the monitor enabled.
-func (p *Policy) ForNode(nodes *repository.Index, id futago.FacilityID) (_ *Policy, enabled bool) {
+func (p *Policy) ForNode(nodes *node.Index, id futago.FacilityID) (_ *Policy, enabled bool) {
 	paused := p.UseOf(id).Paused
 	if len(p.Overrides) == 0 {
 		return p, !paused

@@ -13,12 +13,12 @@ import (
 
 // ViaOf returns the relay of a node's network checks: its own via, or else that of its deepest
 // scope that has one, and among equals the first by ID. It is empty if the leader checks.
-func ViaOf(nodes *repository.Index, n *futago.Node) futago.FacilityID {
+func ViaOf(nodes *node.Index, n *futago.Node) futago.FacilityID {
 	via, deepest := n.Via, 0
 	if via != "" {
 		return relayOrNone(via)
 	}
-	scopes := slices.DeleteFunc(nodes.ScopesOf(n.ID), repository.BuiltIn)
+	scopes := slices.DeleteFunc(nodes.ScopesOf(n.ID), node.BuiltIn)
 	for _, id := range scopes {
 		s, _ := nodes.Scope(id)
 		depth := 1

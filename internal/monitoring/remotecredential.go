@@ -42,7 +42,7 @@ func (c *Credential) validateRemote() error {
 	c.fillSSH(&n)
 	return cmp.Or(require(c.WinRM == nil || c.WinRM.User != "" && c.WinRM.Password != "", "winrm: needs user and password"),
 		require(c.SSH == nil || c.SSH.User != "" && c.SSH.Password+c.SSH.PrivateKey != "", "ssh: needs user, and password or private_key"),
-		repository.CheckRemote(&n))
+		node.CheckRemote(&n))
 }
 
 // suitsWinRM keeps the credential of a mixed scope from its Linux hosts and network devices.
@@ -74,7 +74,7 @@ func (c *Credential) fillSSH(n *futago.Node) {
 
 // RemoteNode returns a node with the WinRM and SSH settings that it signs in with: its own, or
 // else those of its first credential that has any. Settings without a user become nil.
-func RemoteNode(ctx context.Context, r record.Reader, nodes *repository.Index, id futago.FacilityID) (futago.Node, error) {
+func RemoteNode(ctx context.Context, r record.Reader, nodes *node.Index, id futago.FacilityID) (futago.Node, error) {
 	n, _ := nodes.Node(id)
 	for _, name := range CredentialsOf(nodes, &n) {
 		c, found, err := Credentials.Records().Get(ctx, r, name)

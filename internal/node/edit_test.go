@@ -1,4 +1,4 @@
-package repository_test
+package node_test
 
 import (
 	"strings"
@@ -12,7 +12,7 @@ import (
 )
 
 // apply is what the log makes of a change.
-func apply(x *repository.Index, c futago.RepositoryChange) *repository.Index {
+func apply(x *node.Index, c futago.RepositoryChange) *node.Index {
 	r := x.Repository()
 	nodes, scopes := map[futago.FacilityID]futago.Node{}, map[futago.FacilityID]futago.Scope{}
 	for _, n := range r.Nodes {
@@ -38,11 +38,11 @@ func apply(x *repository.Index, c futago.RepositoryChange) *repository.Index {
 	for _, s := range scopes {
 		out.Scopes = append(out.Scopes, s)
 	}
-	return repository.Of(out)
+	return node.Of(out)
 }
 
 // edit makes a change that must succeed.
-func edit(t *testing.T, x *repository.Index, f func(*repository.Edit) error) futago.RepositoryChange {
+func edit(t *testing.T, x *node.Index, f func(*node.Edit) error) futago.RepositoryChange {
 	t.Helper()
 	e := x.Edit()
 	if err := f(e); err != nil {
@@ -56,21 +56,21 @@ func edit(t *testing.T, x *repository.Index, f func(*repository.Edit) error) fut
 }
 
 func TestEdit_Refuses(t *testing.T) {
-	full := func(spoil func(*futago.Node)) func(*repository.Edit) error {
-		return func(e *repository.Edit) error {
-			n := node("new", futago.PlatformLinux, "new", "192.0.2.99")
+	full := func(spoil func(*futago.Node)) func(*node.Edit) error {
+		return func(e *node.Edit) error {
+			n := newNode("new", futago.PlatformLinux, "new", "192.0.2.99")
 			spoil(&n)
 			return e.PutNode(n)
 		}
 	}
-	scope := func(s futago.Scope) func(*repository.Edit) error {
-		return func(e *repository.Edit) error { return e.PutScope(s) }
+	scope := func(s futago.Scope) func(*node.Edit) error {
+		return func(e *node.Edit) error { return e.PutScope(s) }
 	}
-	remove := func(id futago.FacilityID) func(*repository.Edit) error {
-		return func(e *repository.Edit) error { return e.Remove(id) }
+	remove := func(id futago.FacilityID) func(*node.Edit) error {
+		return func(e *node.Edit) error { return e.Remove(id) }
 	}
 	for name, c := range map[string]struct {
-		f    func(*repository.Edit) error
+		f    func(*node.Edit) error
 		want string
 	}{
 		"no id":                   {full(func(n *futago.Node) { n.ID = "" }), `"" is not a valid ID`},
@@ -101,8 +101,8 @@ func TestEdit_Refuses(t *testing.T) {
 		"in a circle":             {scope(futago.Scope{ID: "SHOP", Parent: "EMPTY"}), "its own ancestor, through"},
 		"remove a built-in scope": {remove("ALL"), "is built in"},
 		"remove a parent":         {remove("SHOP"), "WEB: it is below SHOP, which is to be removed; move or remove it first"},
-		"join an unknown scope":   {func(e *repository.Edit) error { return e.Join("web1", ids{"S"}) }, "futago scope set S"},
-		"join a built-in scope":   {func(e *repository.Edit) error { return e.Join("web1", ids{"ALL"}) }, "cannot be set"},
+		"join an unknown scope":   {func(e *node.Edit) error { return e.Join("web1", ids{"S"}) }, "futago scope set S"},
+		"join a built-in scope":   {func(e *node.Edit) error { return e.Join("web1", ids{"ALL"}) }, "cannot be set"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			e := plant().Edit()
@@ -123,8 +123,8 @@ func TestEdit_Refuses(t *testing.T) {
 func TestEdit_Change(t *testing.T) {
 	x := plant()
 	// What is like that already is no change.
-	same := edit(t, x, func(e *repository.Edit) error {
-		n := node("web1", futago.PlatformLinux, "web1.example.com", "www", "::ffff:192.0.2.11", "2001:db8::11")
+	same := edit(t, x, func(e *node.Edit) error {
+		n := newNode("web1", futago.PlatformLinux, "web1.example.com", "www", "::ffff:192.0.2.11", "2001:db8::11")
 		n.Variables = map[string]string{}
 		if err := e.PutNode(n); err != nil {
 			return err
@@ -135,7 +135,7 @@ func TestEdit_Change(t *testing.T) {
 		t.Error(d)
 	}
 	// A node that goes leaves its scopes.
-	c := edit(t, x, func(e *repository.Edit) error { return e.Remove("web1") })
+	c := edit(t, x, func(e *node.Edit) error { return e.Remove("web1") })
 	if d := cmp.Diff(futago.RepositoryChange{Remove: ids{"web1"}, Scopes: []futago.Scope{{ID: "WEB", Parent: "SHOP", Nodes: ids{"web2"}}}}, c); d != "" {
 		t.Error(d)
 	}
@@ -143,7 +143,7 @@ func TestEdit_Change(t *testing.T) {
 		t.Errorf("the index was changed: %v", got)
 	}
 	// What is gone may come back as something else.
-	c = edit(t, x, func(e *repository.Edit) error {
+	c = edit(t, x, func(e *node.Edit) error {
 		if err := e.Remove("web1"); err != nil {
 			return err
 		}
@@ -160,7 +160,7 @@ func TestEdit_Change(t *testing.T) {
 		t.Error(d)
 	}
 	// What never was is for the log to refuse.
-	c = edit(t, x, func(e *repository.Edit) error { return e.Remove("web9") })
+	c = edit(t, x, func(e *node.Edit) error { return e.Remove("web9") })
 	if d := cmp.Diff(futago.RepositoryChange{Remove: ids{"web9"}}, c); d != "" {
 		t.Error(d)
 	}
@@ -168,29 +168,29 @@ func TestEdit_Change(t *testing.T) {
 
 // withSecrets is a node as the log keeps it.
 func withSecrets() futago.Node {
-	n := node("sw", futago.PlatformNetwork, "sw", "192.0.2.50")
+	n := newNode("sw", futago.PlatformNetwork, "sw", "192.0.2.50")
 	n.SNMP = &futago.SNMPAccess{Version: "3", User: &futago.SNMPUser{Name: "u", Auth: "SHA", AuthPass: "sealed:1", Priv: "AES", PrivPass: "sealed:2"}}
 	n.SSH = &futago.SSHAccess{User: "u", Password: "sealed:3"}
 	return n
 }
 
 func TestEdit_Secrets(t *testing.T) {
-	x := repository.New([]futago.Node{withSecrets()}, nil)
-	back := repository.MaskedNode(withSecrets())
+	x := node.New([]futago.Node{withSecrets()}, nil)
+	back := node.MaskedNode(withSecrets())
 	if back.SNMP.User.AuthPass != futago.Masked || back.SSH.Password != futago.Masked || back.SSH.PrivateKey != "" {
 		t.Fatalf("masked as %+v %+v", back.SNMP.User, back.SSH)
 	}
-	if c := edit(t, x, func(e *repository.Edit) error { return e.PutNode(back) }); len(c.Nodes) > 0 {
+	if c := edit(t, x, func(e *node.Edit) error { return e.PutNode(back) }); len(c.Nodes) > 0 {
 		t.Errorf("what came back masked changed: %+v", c.Nodes)
 	}
 	back.SNMP.User.PrivPass = "a new passphrase"
 	back.SSH = nil
-	c := edit(t, x, func(e *repository.Edit) error { return e.PutNode(back) })
+	c := edit(t, x, func(e *node.Edit) error { return e.PutNode(back) })
 	u := c.Nodes[0].SNMP.User
 	if u.AuthPass != "sealed:1" || u.PrivPass != "a new passphrase" || c.Nodes[0].SSH != nil {
 		t.Errorf("got %q %q", u.AuthPass.Reveal(), u.PrivPass.Reveal())
 	}
-	want := []repository.Difference{{ID: "sw", Effect: repository.Changed, Fields: []repository.FieldDifference{
+	want := []node.Difference{{ID: "sw", Effect: node.Changed, Fields: []node.FieldDifference{
 		{Field: "snmp.user.priv_pass", Old: "********", New: "******** (new)"},
 		{Field: "ssh.password", Old: "********"},
 		{Field: "ssh.user", Old: "u"},
@@ -201,9 +201,9 @@ func TestEdit_Secrets(t *testing.T) {
 }
 
 func TestEdit_Import(t *testing.T) {
-	x := repository.Of(futago.Repository{Revision: 7, Nodes: plant().Repository().Nodes, Scopes: plant().Repository().Scopes})
+	x := node.Of(futago.Repository{Revision: 7, Nodes: plant().Repository().Nodes, Scopes: plant().Repository().Scopes})
 	in := futago.Repository{
-		Nodes:  []futago.Node{node("web1", futago.PlatformLinux, "www", "web1.example.com", "192.0.2.11"), node("new", "", "192.0.2.99")},
+		Nodes:  []futago.Node{newNode("web1", futago.PlatformLinux, "www", "web1.example.com", "192.0.2.11"), newNode("new", "", "192.0.2.99")},
 		Scopes: []futago.Scope{{ID: "WEB", Nodes: ids{"web1", "new"}}},
 	}
 	do := func(in futago.Repository, prune bool) (futago.RepositoryChange, error) {
@@ -217,14 +217,14 @@ func TestEdit_Import(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []repository.Difference{
-		{ID: "WEB", Scope: true, Effect: repository.Changed, Fields: []repository.FieldDifference{
+	want := []node.Difference{
+		{ID: "WEB", Scope: true, Effect: node.Changed, Fields: []node.FieldDifference{
 			{Field: "nodes", Old: "web2", New: "new"}, {Field: "parent", Old: "SHOP"},
 		}},
-		{ID: "new", Effect: repository.Added, Fields: []repository.FieldDifference{
+		{ID: "new", Effect: node.Added, Fields: []node.FieldDifference{
 			{Field: "addresses", New: "192.0.2.99"}, {Field: "platform", New: "other"},
 		}},
-		{ID: "web1", Effect: repository.Changed, Fields: []repository.FieldDifference{
+		{ID: "web1", Effect: node.Changed, Fields: []node.FieldDifference{
 			{Field: "addresses", Old: "2001:db8::11"},
 			{Field: "host_names", Old: "web1.example.com www", New: "www web1.example.com"},
 		}},
@@ -269,19 +269,19 @@ func TestEdit_Import(t *testing.T) {
 // A whole repository that is exported and imported is the same.
 func TestEdit_ImportOfAnExport(t *testing.T) {
 	nodes, scopes := large(1000)
-	x := repository.New(append(nodes, withSecrets()), scopes)
+	x := node.New(append(nodes, withSecrets()), scopes)
 	var b strings.Builder
-	if err := repository.WriteYAML(&b, x.Repository()); err != nil {
+	if err := node.WriteYAML(&b, x.Repository()); err != nil {
 		t.Fatal(err)
 	}
 	if strings.Contains(b.String(), "sealed") {
 		t.Error("secrets are in the export")
 	}
-	r, err := repository.ReadYAML(strings.NewReader(b.String()))
+	r, err := node.ReadYAML(strings.NewReader(b.String()))
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := edit(t, x, func(e *repository.Edit) error { return e.Import(r, true) })
+	c := edit(t, x, func(e *node.Edit) error { return e.Import(r, true) })
 	if d := cmp.Diff(futago.RepositoryChange{}, c, cmpopts.EquateEmpty()); d != "" {
 		t.Error(d)
 	}
@@ -291,12 +291,12 @@ func TestEdit_ImportOfAnExport(t *testing.T) {
 func BenchmarkImport(b *testing.B) {
 	nodes, scopes := large(10_000)
 	var doc strings.Builder
-	if err := repository.WriteYAML(&doc, futago.Repository{Nodes: nodes, Scopes: scopes}); err != nil {
+	if err := node.WriteYAML(&doc, futago.Repository{Nodes: nodes, Scopes: scopes}); err != nil {
 		b.Fatal(err)
 	}
-	x := repository.New(nil, nil)
+	x := node.New(nil, nil)
 	for b.Loop() {
-		r, err := repository.ReadYAML(strings.NewReader(doc.String()))
+		r, err := node.ReadYAML(strings.NewReader(doc.String()))
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package repository_test
+package node_test
 
 import (
 	"net/netip"
@@ -20,7 +20,7 @@ func TestCSV_RoundTrip(t *testing.T) {
 	nodes[0].Name, nodes[0].Notes = "=1+1", "- item\n"
 	nodes[1].Notes, nodes[1].Name = "two\nlines", `"quoted"; and more`
 	nodes[2].Unmanaged, nodes[2].AwakePort, nodes[2].JobPriority, nodes[2].JobSlots = true, 24006, -3, 4
-	x := repository.New(nodes, plant().Repository().Scopes)
+	x := node.New(nodes, plant().Repository().Scopes)
 	var b strings.Builder
 	if err := x.WriteCSV(&b); err != nil {
 		t.Fatal(err)
@@ -28,14 +28,14 @@ func TestCSV_RoundTrip(t *testing.T) {
 	if head := "id,name,description,platform,host_names,addresses,scopes,unmanaged,awake_port,job_priority,job_slots,notes,variable.OWNER,variable.RACK\n"; !strings.HasPrefix(b.String(), head) {
 		t.Errorf("the table is\n%s", b.String())
 	}
-	in := func(x *repository.Index) futago.RepositoryChange {
-		return edit(t, x, func(e *repository.Edit) error { return e.ImportCSV(strings.NewReader(b.String())) })
+	in := func(x *node.Index) futago.RepositoryChange {
+		return edit(t, x, func(e *node.Edit) error { return e.ImportCSV(strings.NewReader(b.String())) })
 	}
 	if d := cmp.Diff(futago.RepositoryChange{}, in(x)); d != "" {
 		t.Error(d)
 	}
 	// Into a repository with the same scopes.
-	empty := repository.New(nil, []futago.Scope{{ID: "SHOP"}, {ID: "WEB", Parent: "SHOP"}})
+	empty := node.New(nil, []futago.Scope{{ID: "SHOP"}, {ID: "WEB", Parent: "SHOP"}})
 	after := apply(empty, in(empty))
 	if d := cmp.Diff(x.Repository().Nodes, after.Repository().Nodes, sameAddresses, cmpopts.EquateEmpty()); d != "" {
 		t.Error(d)
@@ -49,7 +49,7 @@ func TestCSV_RoundTrip(t *testing.T) {
 func TestImportCSV_Partly(t *testing.T) {
 	n := withSecrets()
 	n.Notes = "stays"
-	c := edit(t, repository.New([]futago.Node{n}, nil), func(e *repository.Edit) error {
+	c := edit(t, node.New([]futago.Node{n}, nil), func(e *node.Edit) error {
 		return e.ImportCSV(strings.NewReader("\ufeffaddresses;id;variable.RACK\r\n192.0.2.51 2001:db8::51;sw;7\r\n;new;\r\n"))
 	})
 	n.Addresses, n.Variables = addresses("192.0.2.51", "2001:db8::51"), map[string]string{"RACK": "7"}

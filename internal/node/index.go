@@ -1,10 +1,10 @@
-// Package repository answers what operations management asks of the nodes and scopes:
+// Package node answers what operations management asks of the nodes and scopes:
 // which nodes a scope has, which of them an agent serves, which one a trap is from. It
 // checks changes of them, shows what a change does, and reads and writes them as files.
 //
 // It is pure: it knows neither the log nor the database, reads no clock and asks no name
 // server.
-package repository
+package node
 
 import (
 	"cmp"

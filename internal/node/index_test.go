@@ -1,4 +1,4 @@
-package repository_test
+package node_test
 
 import (
 	"fmt"
@@ -17,7 +17,7 @@ import (
 type ids = []futago.FacilityID
 
 // node makes a node of words: names, and addresses.
-func node(id futago.FacilityID, platform futago.Platform, words ...string) futago.Node {
+func newNode(id futago.FacilityID, platform futago.Platform, words ...string) futago.Node {
 	n := futago.Node{ID: id, Platform: platform}
 	for _, w := range words {
 		if a, err := netip.ParseAddr(w); err == nil {
@@ -37,13 +37,13 @@ func addresses(list ...string) (out []netip.Addr) {
 }
 
 // plant is a small site.
-func plant() *repository.Index {
-	return repository.New([]futago.Node{
-		node("web1", futago.PlatformLinux, "web1.example.com", "www", "192.0.2.11", "2001:db8::11"),
-		node("web2", futago.PlatformLinux, "web2.example.com", "192.0.2.12"),
-		node("db1", futago.PlatformWindows, "DB1", "192.0.2.21"),
-		node("core", futago.PlatformNetwork, "192.0.2.1"),
-		node("relay", futago.PlatformOther, "relay", "192.0.2.9"),
+func plant() *node.Index {
+	return node.New([]futago.Node{
+		newNode("web1", futago.PlatformLinux, "web1.example.com", "www", "192.0.2.11", "2001:db8::11"),
+		newNode("web2", futago.PlatformLinux, "web2.example.com", "192.0.2.12"),
+		newNode("db1", futago.PlatformWindows, "DB1", "192.0.2.21"),
+		newNode("core", futago.PlatformNetwork, "192.0.2.1"),
+		newNode("relay", futago.PlatformOther, "relay", "192.0.2.9"),
 	}, []futago.Scope{
 		{ID: "SHOP", Nodes: ids{"db1"}},
 		{ID: "WEB", Parent: "SHOP", Nodes: ids{"web1", "web2"}},
@@ -79,7 +79,7 @@ func TestIndex_Scopes(t *testing.T) {
 
 // What the log holds was checked when it was written, by another version perhaps.
 func TestIndex_StandsWhatDoesNotFit(t *testing.T) {
-	x := repository.New([]futago.Node{{ID: "a", Platform: "toaster"}}, []futago.Scope{
+	x := node.New([]futago.Node{{ID: "a", Platform: "toaster"}}, []futago.Scope{
 		{ID: "X", Parent: "Y", Nodes: ids{"a", "gone"}}, {ID: "Y", Parent: "X"}, {ID: "Z", Parent: "gone"},
 	})
 	if d := cmp.Diff(ids{"a"}, x.Nodes("Y")); d != "" {
@@ -243,7 +243,7 @@ func TestIndex_Agent(t *testing.T) {
 }
 
 func TestIndex_Agent_NoAddress(t *testing.T) {
-	x := repository.New([]futago.Node{node("bare", futago.PlatformLinux)}, nil)
+	x := node.New([]futago.Node{newNode("bare", futago.PlatformLinux)}, nil)
 	_, problem := x.Agent(hostPoll("bare", "10.0.0.7"))
 	if !strings.Contains(problem, "but no address") || !strings.Contains(problem, "correct the node (futago node set bare --address 10.0.0.7), or") {
 		t.Error(problem)
@@ -258,10 +258,10 @@ func hostPoll(name string, held ...string) futago.AgentPoll {
 // A node on a virtual address follows whichever host holds it, and both hosts have nodes
 // of their own.
 func TestIndex_VirtualAddress(t *testing.T) {
-	x := repository.New([]futago.Node{
-		node("A", futago.PlatformLinux, "hosta", "192.0.2.1"),
-		node("B", futago.PlatformLinux, "hostb", "192.0.2.2"),
-		node("X", futago.PlatformLinux, "hosta", "hostb", "192.0.2.10"),
+	x := node.New([]futago.Node{
+		newNode("A", futago.PlatformLinux, "hosta", "192.0.2.1"),
+		newNode("B", futago.PlatformLinux, "hostb", "192.0.2.2"),
+		newNode("X", futago.PlatformLinux, "hosta", "hostb", "192.0.2.10"),
 	}, nil)
 	for _, c := range []struct {
 		poll futago.AgentPoll
@@ -281,7 +281,7 @@ func TestIndex_VirtualAddress(t *testing.T) {
 
 // The same for a node alone: both agents are given its name in their configurations.
 func TestIndex_VirtualAddressByName(t *testing.T) {
-	x := repository.New([]futago.Node{node("X", futago.PlatformLinux, "cluster", "192.0.2.10")}, nil)
+	x := node.New([]futago.Node{newNode("X", futago.PlatformLinux, "cluster", "192.0.2.10")}, nil)
 	if got, problem := x.Agent(hostPoll("cluster", "192.0.2.1", "192.0.2.10")); !slices.Equal(got, ids{"X"}) || problem != "" {
 		t.Errorf("the holder serves %v (%s)", got, problem)
 	}
@@ -292,8 +292,8 @@ func TestIndex_VirtualAddressByName(t *testing.T) {
 
 // Or with the facility in the configuration of whichever agent runs: the address plays no part.
 func TestIndex_VirtualAddressByFacility(t *testing.T) {
-	x := repository.New([]futago.Node{
-		node("A", futago.PlatformLinux, "hosta", "192.0.2.1"), node("X", futago.PlatformLinux, "192.0.2.10"),
+	x := node.New([]futago.Node{
+		newNode("A", futago.PlatformLinux, "hosta", "192.0.2.1"), newNode("X", futago.PlatformLinux, "192.0.2.10"),
 	}, nil)
 	p := hostPoll("hosta", "192.0.2.1")
 	p.Facilities = ids{"X", "A"}
@@ -322,14 +322,14 @@ func BenchmarkNew(b *testing.B) {
 	nodes, scopes := large(10_000)
 	b.ReportAllocs()
 	for b.Loop() {
-		if x := repository.New(nodes, scopes); len(x.Nodes("SITE")) != len(nodes) {
+		if x := node.New(nodes, scopes); len(x.Nodes("SITE")) != len(nodes) {
 			b.Fatal("nodes are missing")
 		}
 	}
 }
 
 func BenchmarkAgent(b *testing.B) {
-	x := repository.New(large(10_000))
+	x := node.New(large(10_000))
 	p := hostPoll("node07777", "10.0.30.97", "172.17.0.1")
 	b.ReportAllocs()
 	for b.Loop() {

@@ -1,4 +1,4 @@
-package repository_test
+package node_test
 
 import (
 	"fmt"
@@ -40,9 +40,9 @@ func TestIndex_MayServe_SharedName(t *testing.T) {
 	for clones, want := range map[int]int{100: 100, 101: 0, 10_000: 0} {
 		nodes := make([]futago.Node, clones)
 		for i := range nodes {
-			nodes[i] = node(futago.FacilityID(fmt.Sprint("shop", i)), futago.PlatformLinux, "till")
+			nodes[i] = newNode(futago.FacilityID(fmt.Sprint("shop", i)), futago.PlatformLinux, "till")
 		}
-		x := repository.New(nodes, nil)
+		x := node.New(nodes, nil)
 		agent := futago.Agent{KnownAs: []string{"till", "till.example.com"}}
 		got := x.MayServe(&agent, nil)
 		if len(got) != want {

@@ -1,4 +1,4 @@
-package repository
+package node
 
 import (
 	"net/netip"

@@ -1,4 +1,4 @@
-package repository_test
+package node_test
 
 import (
 	"fmt"
@@ -11,7 +11,7 @@ import (
 
 func TestEqualShortNames(t *testing.T) {
 	address := func(n byte) netip.Addr { return netip.AddrFrom4([4]byte{192, 0, 2, n}) }
-	x := repository.New([]futago.Node{
+	x := node.New([]futago.Node{
 		{ID: "tokyo", HostNames: []string{"app.tokyo.example.com"}, Addresses: []netip.Addr{address(40)}},
 		{ID: "osaka", HostNames: []string{"app.osaka.example.com"}, Addresses: []netip.Addr{address(41)}},
 		{ID: "app"},

@@ -1,4 +1,4 @@
-package repository_test
+package node_test
 
 import (
 	"net/netip"
@@ -54,7 +54,7 @@ func TestRegistrar(t *testing.T) {
 		t.Error(d)
 	}
 	n, _ := after.Node("auto-001")
-	if d := cmp.Diff(node("auto-001", futago.PlatformLinux, "Web7.example.com", "10.1.0.7"), n, sameAddresses); d != "" {
+	if d := cmp.Diff(newNode("auto-001", futago.PlatformLinux, "Web7.example.com", "10.1.0.7"), n, sameAddresses); d != "" {
 		t.Error(d)
 	}
 	// From then on it is served.

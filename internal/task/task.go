@@ -57,7 +57,7 @@ type Replica struct {
 	// Guard is the manager's safe mode, for views. It may be nil.
 	Guard *safemode.Guard
 	// Repository returns the nodes and scopes as of the last commit.
-	Repository func(context.Context) (*repository.Index, error)
+	Repository func(context.Context) (*node.Index, error)
 }
 
 // NewAlertIndex returns a value for Archive.

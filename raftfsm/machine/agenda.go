@@ -12,7 +12,7 @@ type Agenda struct {
 	// Next is when an AdvanceJobs is due, zero for never.
 	Next time.Time
 	// Starts are sessions that jobs have ordered and nobody has started yet.
-	Starts []jobs.Order
+	Starts []engine.Order
 }
 
 // agenda is the one of the last commit.
@@ -32,7 +32,7 @@ func (m *Machine) Agenda() (Agenda, <-chan struct{}) {
 
 // put takes over what the engine has to say. It looks for starts only when there may be
 // other ones, for that takes a look at every job.
-func (a *agenda) put(e *jobs.Engine, starts bool) {
+func (a *agenda) put(e *engine.Engine, starts bool) {
 	next := e.Next()
 	a.mu.Lock()
 	defer a.mu.Unlock()

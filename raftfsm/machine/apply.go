@@ -45,7 +45,7 @@ type transaction struct {
 	tokens  []mirrored[futago.Token]
 	starts  bool // jobs may have ordered other sessions than before
 
-	pool *runs.Pool // of the last entry that had one
+	pool *lifecycle.Pool // of the last entry that had one
 
 	zones *json.RawMessage // the time zone rules, if they were changed
 

@@ -20,9 +20,9 @@ import (
 	"github.com/futago/futago/store"
 )
 
-// world is the [jobs.World] of the transaction at hand. It keeps the first error.
+// world is the [engine.World] of the transaction at hand. It keeps the first error.
 type world struct {
-	index   *repository.Index
+	index   *node.Index
 	scope   futago.FacilityID // the last one resolved: a wide job asks again in each entry
 	members []*futago.Node
 	tx      *store.Tx
@@ -37,7 +37,7 @@ func (w *world) keep(err error) {
 	}
 }
 
-// Nodes implements [jobs.World].
+// Nodes implements [engine.World].
 func (w *world) Nodes(id futago.FacilityID) []*futago.Node {
 	if id == w.scope {
 		return w.members
@@ -49,14 +49,14 @@ func (w *world) Nodes(id futago.FacilityID) []*futago.Node {
 	return nodes
 }
 
-// Places implements [jobs.World].
+// Places implements [engine.World].
 func (w *world) Places(queue string) int {
 	q, _, err := w.tx.JobQueue(queue)
 	w.keep(err)
 	return q.Places
 }
 
-// Ended implements [jobs.World].
+// Ended implements [engine.World].
 func (w *world) Ended(unit, job futago.JobID, since time.Time) []futago.SessionJob {
 	ends, err := w.tx.JobEnds(unit, job, since)
 	w.keep(err)
@@ -92,8 +92,8 @@ func (m *Machine) loadJobs(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	m.world = &world{index: repository.Of(r)}
-	m.jobs = jobs.New(m.world)
+	m.world = &world{index: node.Of(r)}
+	m.jobs = engine.New(m.world)
 	return m.store.EachOpenSession(ctx, func(s store.Session) { m.jobs.Load(s.Start, s.Jobs, s.Runs) })
 }
 
@@ -137,7 +137,7 @@ func (t *transaction) units(p command.Proposal) (refused *futago.Error, err erro
 // sessions applies the entries that make sessions go on.
 func (t *transaction) sessions(p command.Proposal, entry uint64) (refused *futago.Error, err error) {
 	d := t.director(p, entry)
-	var out jobs.Effects
+	var out engine.Effects
 	switch p := p.(type) {
 	case *command.StartSession:
 		out, refused, err = d.start(p.Session)
@@ -178,7 +178,7 @@ func (t *transaction) sessions(p command.Proposal, entry uint64) (refused *futag
 // director stands between the engine of jobs and the pool of runs within one entry.
 type director struct {
 	t    *transaction
-	pool *runs.Pool
+	pool *lifecycle.Pool
 	now  time.Time           // the proposer's
 	ends []*futago.RunResult // of jobs, and not told to the engine yet
 }
@@ -194,13 +194,13 @@ func (t *transaction) director(p command.Proposal, entry uint64) *director {
 	t.m.world.outages = sync.OnceValues(func() (outage.List, error) { return readOutages(t.tx) })
 	d := &director{t: t, now: p.Header().At.UTC()}
 	if t.pool == nil || t.pool.Entry != entry { // the parts of a pack continue one series of ids
-		t.pool = &runs.Pool{Table: runTable{t.tx, t}, Entry: entry}
+		t.pool = &lifecycle.Pool{Table: runTable{t.tx, t}, Entry: entry}
 	}
 	d.pool, t.pool.Ended = t.pool, d.ended
 	return d
 }
 
-func (d *director) start(s futago.JobSession) (out jobs.Effects, refused *futago.Error, err error) {
+func (d *director) start(s futago.JobSession) (out engine.Effects, refused *futago.Error, err error) {
 	if _, used, err := d.t.tx.Session(s.ID); used || err != nil {
 		return out, futago.Errorf(futago.CodeConflict, "there was a session %q before", s.ID).WithAction("repeat it: it gets another id"), err
 	}
@@ -229,7 +229,7 @@ func (d *director) noteStart(s *futago.JobSession) error {
 	return d.t.endWait(s.Work.ID)
 }
 
-func (d *director) operate(op futago.JobOperation) (out jobs.Effects, refused *futago.Error, err error) {
+func (d *director) operate(op futago.JobOperation) (out engine.Effects, refused *futago.Error, err error) {
 	if !d.t.m.jobs.Has(op.Session) { // it has ended, and may go on
 		s, found, err := d.t.tx.Session(op.Session)
 		if err != nil {
@@ -270,7 +270,7 @@ func (d *director) ended(r *futago.Run) error {
 
 // follow stores what has changed and does what is to be done, and goes on with what comes
 // of that until nothing does.
-func (d *director) follow(out jobs.Effects) error {
+func (d *director) follow(out engine.Effects) error {
 	for {
 		if err := d.keep(&out); err != nil {
 			return err
@@ -289,7 +289,7 @@ func (d *director) follow(out jobs.Effects) error {
 }
 
 // keep stores the parts that have changed.
-func (d *director) keep(out *jobs.Effects) error {
+func (d *director) keep(out *engine.Effects) error {
 	t := d.t
 	t.starts = t.starts || len(out.Cleared) > 0
 	for _, k := range out.Cleared {
@@ -317,7 +317,7 @@ func (d *director) keep(out *jobs.Effects) error {
 	return nil
 }
 
-func (d *director) act(a jobs.Action) error {
+func (d *director) act(a engine.Action) error {
 	d.t.m.progress.Add(1)
 	switch {
 	case a.Order != nil:
@@ -333,7 +333,7 @@ func (d *director) act(a jobs.Action) error {
 }
 
 // order orders runs. Those that cannot be ordered have ended without a start.
-func (d *director) order(o *jobs.Order) (err error) {
+func (d *director) order(o *engine.Order) (err error) {
 	var refused *futago.Error
 	switch {
 	case o.Start != nil: // this is for the leader, see Agenda

@@ -40,7 +40,7 @@ func (l *testLog) site() Entry {
 func begin(t tester, l *testLog, at int64, s futago.JobSession) *command.StartSession {
 	t.Helper()
 	s.StartedAt = time.Unix(0, at)
-	s, err := jobs.Prepare(s, nil)
+	s, err := engine.Prepare(s, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -67,7 +67,7 @@ func (t *transaction) markHeldSessions() error {
 func (t *transaction) reloadSessions() error {
 	t.starts = true
 	t.m.world.tx = t.tx
-	t.m.jobs = jobs.New(t.m.world)
+	t.m.jobs = engine.New(t.m.world)
 	return t.tx.EachOpenSession(func(s store.Session) error {
 		t.m.progress.Add(1)
 		t.m.jobs.Load(s.Start, s.Jobs, s.Runs)

@@ -89,14 +89,14 @@ type Machine struct {
 	spools   [futago.Slots]spools
 	state    []byte // of the judge, as stored
 	world    *world
-	jobs     *jobs.Engine
+	jobs     *engine.Engine
 	counters Stats
 	pending  revisions // not yet published
 	buf      []byte    // what the hash of an entry is made of
 
 	settings   atomic.Pointer[futago.IntakeSettings] // of the last commit
 	repository atomic.Pointer[store.RepositoryHead]  // of the last commit
-	index      atomic.Pointer[repository.Index]      // of the last commit
+	index      atomic.Pointer[node.Index]            // of the last commit
 	progress   atomic.Uint64                         // counts the steps of Apply, for the watchdog
 	subs       subscribers
 	runs       runIndex

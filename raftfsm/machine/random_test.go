@@ -321,7 +321,7 @@ func TestMachine_Random(t *testing.T) {
 func (m *member) count() (copies [2]uint64, internal int) {
 	for _, e := range m.events() {
 		if e.Trap.Kind == futago.KindInternal {
-			if !slices.Contains([]string{"jobs", triggers.Topic, futago.GroupTopic}, e.Trap.Own.Topic) { // those follow from other entries
+			if !slices.Contains([]string{"jobs", trigger.Topic, futago.GroupTopic}, e.Trap.Own.Topic) { // those follow from other entries
 				internal++
 			}
 			continue

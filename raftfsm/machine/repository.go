@@ -9,7 +9,7 @@ import (
 )
 
 // Index returns the committed nodes and scopes.
-func (m *Machine) Index() *repository.Index { return m.index.Load() }
+func (m *Machine) Index() *node.Index { return m.index.Load() }
 
 // Repository returns the revision of the nodes and scopes. It is another pointer after
 // each change and each restore: whoever keeps something made of them compares it.

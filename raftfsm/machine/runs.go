@@ -30,14 +30,14 @@ func (t *transaction) runs(p command.Proposal, entry uint64) (refused *futago.Er
 	} else if refused, err = change(d.pool, p); err != nil {
 		return nil, err
 	}
-	var out jobs.Effects
+	var out engine.Effects
 	if start, ok := p.(*command.StartRun); ok && refused == nil && t.m.version >= clusterversion.V8 {
 		out = t.m.jobs.Began(d.now, start.Start.Run)
 	}
 	return refused, d.follow(out)
 }
 
-func change(pool *runs.Pool, p command.Proposal) (refused *futago.Error, err error) {
+func change(pool *lifecycle.Pool, p command.Proposal) (refused *futago.Error, err error) {
 	at, by := p.Header().At, p.Header().By
 	switch p := p.(type) {
 	case *command.OrderRuns:

@@ -140,7 +140,7 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 		}
 	}
 	for i, r := range reports {
-		if _, err := t.internal(p.At, futago.InternalField{Topic: triggers.Topic, Fact: facts[i]}, futago.SeverityWarning, r); err != nil {
+		if _, err := t.internal(p.At, futago.InternalField{Topic: trigger.Topic, Fact: facts[i]}, futago.SeverityWarning, r); err != nil {
 			return nil, err
 		}
 	}

@@ -117,7 +117,7 @@ func (c Config) withDefaults() (Config, error) {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	c.Logger = c.Logger.With("component", "thirdvote", "member", string(c.Self))
-	err := rulesoff.Apply(&c.switches, "R", c.Logger)
+	err := unsaferules.Apply(&c.switches, "R", c.Logger)
 	if c.switches != (rules.Switches{}) {
 		// R11 to R13 would hide the loss that a test expects without another rule.
 		c.revert = revert.Switches{NoFloor: true, NoPeer: true, NoGap: true}

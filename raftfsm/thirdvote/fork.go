@@ -53,7 +53,7 @@ func (v *Voter) forked() error {
 	if term >= branch.Term || index < branch.Index {
 		return nil
 	}
-	return finding.TwoHistories.Error(futago.CodeCorrupt, branch.Index, index)
+	return clusterfact.TwoHistories.Error(futago.CodeCorrupt, branch.Index, index)
 }
 
 // mayInstall keeps a snapshot from overwriting the only copy of another history.

@@ -197,7 +197,7 @@ func BenchmarkFacilities(b *testing.B) {
 		nodes = append(nodes, n)
 	}
 	nodes = append(nodes, futago.Node{ID: "relay", HostNames: []string{"relay"}, Addresses: []netip.Addr{netip.MustParseAddr("10.1.0.1")}})
-	repo := repository.New(nodes, scopes)
+	repo := node.New(nodes, scopes)
 	x.o.Facilities = func(_ context.Context, ids []futago.FacilityID) (*futago.Origins, error) { return repo.Origins(ids...) }
 	for _, id := range []futago.FacilityID{"SENDING", "SILENT", "ONE", "n00008", "relay", "ALL", "UNREGISTERED"} {
 		b.Run(string(id), func(b *testing.B) { benchPage(b, x, futago.EventQuery{Facilities: []futago.FacilityID{id}}) })

@@ -243,7 +243,7 @@ func (m *Monitors) deliver(ctx context.Context) {
 // send delivers one report.
 func (m *Monitors) send(ctx context.Context, r monitoring.Report) error {
 	err := m.managers.Send(ctx, monitoring.ReportPath, r, nil)
-	if fact.Is(fact.InError(err), finding.LogSuperseded) {
+	if fact.Is(fact.InError(err), clusterfact.LogSuperseded) {
 		m.rejections.Add(1)
 		return nil
 	}

@@ -6,11 +6,11 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-type routes = rest.Routes[subject.Agents]
+type routes = rest.Routes[service.Agents]
 
 // Register adds the operations.
 func Register(router rest.Router) {
-	r := rest.For(router, func(c rest.Caller) subject.Agents { return c.Agents })
+	r := rest.For(router, func(c rest.Caller) service.Agents { return c.Agents })
 	winrmRoutes(r)
 	fleetRoutes(r)
 }

@@ -17,11 +17,11 @@ import (
 // limited is the service as a custom role sees it.
 type limited struct {
 	rest.Limits
-	next subject.Agents // not embedded: a new method must state its limits to compile
+	next service.Agents // not embedded: a new method must state its limits to compile
 }
 
 // Limited returns the service within the limits of a custom role.
-func Limited(next subject.Agents, limits rest.Limits) subject.Agents { return limited{limits, next} }
+func Limited(next service.Agents, limits rest.Limits) service.Agents { return limited{limits, next} }
 
 // Only a role without limits can be granted the routes of these methods.
 
@@ -37,11 +37,11 @@ func (v limited) EnrolmentTokens(ctx context.Context) ([]fleet.EnrolmentToken, e
 	return v.next.EnrolmentTokens(ctx)
 }
 
-func (v limited) RevokeEnrolmentToken(ctx context.Context, a subject.Actor, id string) error {
+func (v limited) RevokeEnrolmentToken(ctx context.Context, a service.Actor, id string) error {
 	return v.next.RevokeEnrolmentToken(ctx, a, id)
 }
 
-func (v limited) CallWinRM(context.Context, subject.Actor, winrm.Call) (winrm.CallResult, error) {
+func (v limited) CallWinRM(context.Context, service.Actor, winrm.Call) (winrm.CallResult, error) {
 	return winrm.CallResult{}, v.Closed("CallWinRM")
 }
 

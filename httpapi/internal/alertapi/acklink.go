@@ -68,8 +68,8 @@ const maxAckForm = 1024
 // services have no limits. A GET changes nothing, because mail scanners follow links.
 type LinkPage struct {
 	Server  rest.Server
-	Alerts  subject.Alerts
-	Objects subject.Objects
+	Alerts  service.Alerts
+	Objects service.Objects
 	Key     acklink.Key
 }
 
@@ -164,7 +164,7 @@ func (p LinkPage) acknowledge(ctx context.Context, v *ackVisit, w http.ResponseW
 		return nil
 	}
 	owner := strings.Join(strings.Fields(r.PostForm.Get("owner")), " ")
-	who := subject.Actor{Name: alert.LinkUser + v.channel.Name}
+	who := service.Actor{Name: alert.LinkUser + v.channel.Name}
 	_, _ = rand.Read(who.Proposal[:]) // never fails
 	entry := p.Server.Audit(ctx)
 	entry.Who, entry.Detail = who.Name, fmt.Sprintf("alert %d, sent to %s, for %q", v.alert.ID, cmp.Or(v.link.Recipient, "channel "+v.channel.Name), owner)

@@ -6,11 +6,11 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-type routes = rest.Routes[subject.Alerts]
+type routes = rest.Routes[service.Alerts]
 
 // Register adds the operations.
 func Register(router rest.Router) {
-	r := rest.For(router, func(c rest.Caller) subject.Alerts { return c.Alerts })
+	r := rest.For(router, func(c rest.Caller) service.Alerts { return c.Alerts })
 	noteRoutes(r)
 	ruleRoutes(r)
 	alertRoutes(r)

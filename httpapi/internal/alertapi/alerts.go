@@ -21,10 +21,10 @@ func alertRoutes(r routes) {
 	}
 	rest.Handle(r, huma.Operation{
 		OperationID: "list-alerts", Path: path, Tags: tags, Summary: "List alerts", Description: "Open alerts, worst first, with the status of each scope.",
-	}, rest.Reads("alerts"), func(ctx context.Context, alerts subject.Alerts, in *listInput) (alert.Page, error) {
+	}, rest.Reads("alerts"), func(ctx context.Context, alerts service.Alerts, in *listInput) (alert.Page, error) {
 		page, err := alerts.Alerts(ctx, in.Query)
 		empty := err == nil && len(page.Alerts) == 0 && page.Next == 0 && in.Resolved
-		rest.WarnOfGap(ctx, r, retention.Alerts, subject.Search{From: in.From, To: in.To, Empty: empty})
+		rest.WarnOfGap(ctx, r, retention.Alerts, service.Search{From: in.From, To: in.To, Empty: empty})
 		return page, err
 	})
 	type getInput struct {
@@ -36,19 +36,19 @@ func alertRoutes(r routes) {
 		Description: "Its history lists who was notified and when, or what withheld the notification.",
 	}
 	rest.Errors(&get, http.StatusNotFound)
-	rest.Handle(r, get, rest.Reads("alerts"), func(ctx context.Context, alerts subject.Alerts, in *getInput) (alert.Alert, error) {
+	rest.Handle(r, get, rest.Reads("alerts"), func(ctx context.Context, alerts service.Alerts, in *getInput) (alert.Alert, error) {
 		return alerts.Alert(ctx, in.ID)
 	})
 	rest.Do(r, huma.Operation{
 		OperationID: "test-channel", Method: http.MethodPost, Path: "/api/v1/channels/{name}/test", Tags: tags, Summary: "Send a test message",
 		Description: "Every request sends one. A failed delivery is a 409 with the cause.",
-	}, rest.Operates("channels"), func(ctx context.Context, alerts subject.Alerts, in *rest.Named) error {
+	}, rest.Operates("channels"), func(ctx context.Context, alerts service.Alerts, in *rest.Named) error {
 		return alerts.TestChannel(rest.WithWarnings(ctx, r), in.Name, nil)
 	})
 	rest.Do(r, huma.Operation{
 		OperationID: "operate-alerts", Method: http.MethodPost, Path: path + "/operations", Tags: tags, Summary: "Acknowledge, comment on, silence or resolve alerts",
 		Description: "Alerts that have resolved meanwhile are skipped.",
-	}, rest.Operates("alerts"), func(ctx context.Context, alerts subject.Alerts, in *rest.Body[alert.Operation]) error {
+	}, rest.Operates("alerts"), func(ctx context.Context, alerts service.Alerts, in *rest.Body[alert.Operation]) error {
 		return alerts.OperateAlerts(rest.WithWarnings(ctx, r), r.Actor(ctx), in.Body)
 	})
 }

@@ -19,7 +19,7 @@ import (
 // amRoutes serves the part of Alertmanager's API that amtool uses for alerts and silences.
 // Alertmanager describes it, so it is not in the OpenAPI document.
 func amRoutes(r routes) {
-	silences := rest.For(r.Router, func(c rest.Caller) subject.Objects { return c.Objects })
+	silences := rest.For(r.Router, func(c rest.Caller) service.Objects { return c.Objects })
 	operation := func(id, method, path string) huma.Operation {
 		return huma.Operation{OperationID: id, Method: method, Path: "/api/v2/" + path, Hidden: true, DefaultStatus: http.StatusOK}
 	}
@@ -27,15 +27,15 @@ func amRoutes(r routes) {
 	rest.Handle(r, operation("am-list-groups", http.MethodGet, "alerts/groups"), rest.Reads("alerts"), amGroups)
 	status := amapi.NewStatus(time.Now())
 	rest.Handle(r, operation("am-status", http.MethodGet, "status"), rest.Reads("alerts"),
-		func(context.Context, subject.Alerts, *struct{}) (amReply, error) { return json.Marshal(status) })
+		func(context.Context, service.Alerts, *struct{}) (amReply, error) { return json.Marshal(status) })
 	rest.Handle(silences, operation("am-list-silences", http.MethodGet, "silences"), rest.Reads("silences"), amSilences)
 	rest.Handle(silences, operation("am-get-silence", http.MethodGet, "silence/{name}"), rest.Reads("silences"), amSilence)
 	rest.Handle(silences, operation("am-post-silence", http.MethodPost, "silences"), rest.Writes("silences"),
-		func(ctx context.Context, objects subject.Objects, in *rest.Body[json.RawMessage]) (amReply, error) {
+		func(ctx context.Context, objects service.Objects, in *rest.Body[json.RawMessage]) (amReply, error) {
 			return amPostSilence(ctx, objects, r.Actor(ctx), in)
 		})
 	rest.Do(silences, operation("am-expire-silence", http.MethodDelete, "silence/{name}"), rest.Writes("silences"),
-		func(ctx context.Context, objects subject.Objects, in *rest.Named) error {
+		func(ctx context.Context, objects service.Objects, in *rest.Named) error {
 			return amExpireSilence(ctx, objects, r.Actor(ctx), in)
 		})
 }
@@ -50,11 +50,11 @@ func amReplyOf[T any](v T, err error) (amReply, error) {
 	return json.Marshal(v)
 }
 
-func amAlerts(ctx context.Context, alerts subject.Alerts, in *amapi.AlertQuery) (amReply, error) {
+func amAlerts(ctx context.Context, alerts service.Alerts, in *amapi.AlertQuery) (amReply, error) {
 	return amReplyOf(in.Alerts(ctx, alerts.Alerts, time.Now()))
 }
 
-func amGroups(ctx context.Context, alerts subject.Alerts, in *amapi.AlertQuery) (amReply, error) {
+func amGroups(ctx context.Context, alerts service.Alerts, in *amapi.AlertQuery) (amReply, error) {
 	return amReplyOf(in.Groups(ctx, alerts.Alerts, time.Now()))
 }
 
@@ -62,15 +62,15 @@ type amFilter struct {
 	Filter []string `query:"filter,explode"`
 }
 
-func amSilences(ctx context.Context, objects subject.Objects, in *amFilter) (amReply, error) {
-	all, err := subject.All(ctx, objects, alert.Silences)
+func amSilences(ctx context.Context, objects service.Objects, in *amFilter) (amReply, error) {
+	all, err := service.All(ctx, objects, alert.Silences)
 	if err != nil {
 		return nil, err
 	}
 	return amReplyOf(amapi.Silences(all, in.Filter, time.Now()))
 }
 
-func storedSilence(ctx context.Context, objects subject.Objects, name string) (s alert.Silence, _ error) {
+func storedSilence(ctx context.Context, objects service.Objects, name string) (s alert.Silence, _ error) {
 	o, err := objects.GetObject(ctx, alert.Silences, name)
 	if err == nil {
 		err = json.Unmarshal(o.Value, &s)
@@ -78,7 +78,7 @@ func storedSilence(ctx context.Context, objects subject.Objects, name string) (s
 	return s, err
 }
 
-func storeSilence(ctx context.Context, objects subject.Objects, who subject.Actor, s *alert.Silence) error {
+func storeSilence(ctx context.Context, objects service.Objects, who service.Actor, s *alert.Silence) error {
 	doc, err := json.Marshal(s)
 	if err == nil {
 		_, err = objects.ChangeObjects(ctx, who, alert.Silences, resource.Change{Set: []json.RawMessage{doc}})
@@ -86,12 +86,12 @@ func storeSilence(ctx context.Context, objects subject.Objects, who subject.Acto
 	return err
 }
 
-func amSilence(ctx context.Context, objects subject.Objects, in *rest.Named) (amReply, error) {
+func amSilence(ctx context.Context, objects service.Objects, in *rest.Named) (amReply, error) {
 	s, err := storedSilence(ctx, objects, in.Name)
 	return amReplyOf(amapi.SilenceOf(&s, time.Now()), err)
 }
 
-func amPostSilence(ctx context.Context, objects subject.Objects, who subject.Actor, in *rest.Body[json.RawMessage]) (amReply, error) {
+func amPostSilence(ctx context.Context, objects service.Objects, who service.Actor, in *rest.Body[json.RawMessage]) (amReply, error) {
 	var posted amapi.Silence
 	if err := json.Unmarshal(in.Body, &posted); err != nil {
 		return nil, futago.Errorf(futago.CodeInvalid, "the body is not a valid silence: %.200s", err)
@@ -112,7 +112,7 @@ func amPostSilence(ctx context.Context, objects subject.Objects, who subject.Act
 	return amReplyOf(map[string]string{"silenceID": name}, err)
 }
 
-func amExpireSilence(ctx context.Context, objects subject.Objects, who subject.Actor, in *rest.Named) error {
+func amExpireSilence(ctx context.Context, objects service.Objects, who service.Actor, in *rest.Named) error {
 	s, err := storedSilence(ctx, objects, in.Name)
 	if err != nil {
 		return err

@@ -21,7 +21,7 @@ func channelTestRoutes(r routes) {
 		Summary:     "Send a test message through a channel without storing it",
 		Description: "Masked secrets are those of the stored channel. A failed delivery is a 409 with the cause.",
 		RequestBody: &huma.RequestBody{Content: map[string]*huma.MediaType{"application/json": {Schema: schema}}},
-	}, rest.Writes("channels"), func(ctx context.Context, alerts subject.Alerts, in *rest.Body[json.RawMessage]) error {
+	}, rest.Writes("channels"), func(ctx context.Context, alerts service.Alerts, in *rest.Body[json.RawMessage]) error {
 		// Only a caller who could store the channel may test it.
 		c := r.Caller(ctx)
 		if err := c.Needs(notify.Channels.RoleFor(in.Body)); err != nil {

@@ -22,7 +22,7 @@ func noteRoutes(r routes) {
 	rest.Handle(r, huma.Operation{
 		OperationID: "list-event-notes", Path: path, Tags: tags, Summary: "Get the confirmations, comments and MIB names of events",
 		Description: "Events that do not exist are left out.",
-	}, rest.Reads("events"), func(ctx context.Context, alerts subject.Alerts, in *listInput) ([]eventnote.View, error) {
+	}, rest.Reads("events"), func(ctx context.Context, alerts service.Alerts, in *listInput) ([]eventnote.View, error) {
 		var events []futago.Event
 		for _, id := range in.IDs {
 			if e, err := r.Caller(ctx).Site.Event(ctx, id); err == nil {
@@ -36,7 +36,7 @@ func noteRoutes(r routes) {
 	rest.Do(r, huma.Operation{
 		OperationID: "note-events", Method: http.MethodPost, Path: path, Tags: tags, Summary: "Confirm or comment on events",
 		Description: "Up to 200 events, all or none.",
-	}, rest.Operates("events"), func(ctx context.Context, alerts subject.Alerts, in *rest.Body[eventnote.Operation]) error {
+	}, rest.Operates("events"), func(ctx context.Context, alerts service.Alerts, in *rest.Body[eventnote.Operation]) error {
 		return alerts.NoteEvents(ctx, r.Actor(ctx), in.Body)
 	})
 }

@@ -25,12 +25,12 @@ import (
 // limited is the service as a custom role sees it.
 type limited struct {
 	rest.Limits
-	next subject.Alerts // not embedded: a new method must state its limits to compile
+	next service.Alerts // not embedded: a new method must state its limits to compile
 	jobs jobapi.Rights
 }
 
 // Limited returns the service within the limits of a custom role.
-func Limited(next subject.Alerts, limits rest.Limits, jobs jobapi.Rights) subject.Alerts {
+func Limited(next service.Alerts, limits rest.Limits, jobs jobapi.Rights) service.Alerts {
 	return limited{limits, next, jobs}
 }
 
@@ -137,7 +137,7 @@ func forReading(r access.Reach) access.Reach {
 	return r
 }
 
-func (v limited) OperateAlerts(ctx context.Context, a subject.Actor, op alert.Operation) error {
+func (v limited) OperateAlerts(ctx context.Context, a service.Actor, op alert.Operation) error {
 	if err := op.Validate(); err != nil {
 		return err
 	}
@@ -154,7 +154,7 @@ func (v limited) OperateAlerts(ctx context.Context, a subject.Actor, op alert.Op
 	return v.next.OperateAlerts(ctx, a, op)
 }
 
-func (v limited) NoteEvents(ctx context.Context, a subject.Actor, op eventnote.Operation) error {
+func (v limited) NoteEvents(ctx context.Context, a service.Actor, op eventnote.Operation) error {
 	if err := op.Validate(); err != nil {
 		return err
 	}
@@ -223,11 +223,11 @@ func (v limited) TestChannel(ctx context.Context, name string, draft json.RawMes
 }
 
 // UploadMIBs needs no limit, because MIBs are granted whole or not at all.
-func (v limited) UploadMIBs(ctx context.Context, a subject.Actor, files []mib.File, dryRun bool) ([]mib.Report, error) {
+func (v limited) UploadMIBs(ctx context.Context, a service.Actor, files []mib.File, dryRun bool) ([]mib.Report, error) {
 	return v.next.UploadMIBs(ctx, a, files, dryRun)
 }
 
-func (v limited) AcknowledgeByLink(context.Context, subject.Actor, uint64, string) error {
+func (v limited) AcknowledgeByLink(context.Context, service.Actor, uint64, string) error {
 	return v.Closed("AcknowledgeByLink")
 }
 

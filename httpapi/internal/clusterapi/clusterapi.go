@@ -6,11 +6,11 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-type routes = rest.Routes[subject.Cluster]
+type routes = rest.Routes[service.Cluster]
 
 // Register adds the operations.
 func Register(router rest.Router) {
-	r := rest.For(router, func(c rest.Caller) subject.Cluster { return c.Cluster })
+	r := rest.For(router, func(c rest.Caller) service.Cluster { return c.Cluster })
 	purgeRoutes(r)
 	fenceRoutes(r)
 	safeguardRoutes(r)

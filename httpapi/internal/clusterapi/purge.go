@@ -16,7 +16,7 @@ func purgeRoutes(r routes) {
 	rest.Handle(r, huma.Operation{
 		OperationID: "purge-events", Method: http.MethodPost, Path: retention.PurgePath, Tags: []string{"events"}, Summary: "Delete old events",
 		Description: "One request works for about two seconds. Repeat it while the reply has next.",
-	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, cluster subject.Cluster, in *rest.Body[retention.PurgeRequest]) (retention.PurgeResult, error) {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, cluster service.Cluster, in *rest.Body[retention.PurgeRequest]) (retention.PurgeResult, error) {
 		return cluster.Purge(ctx, r.Actor(ctx), in.Body)
 	})
 }

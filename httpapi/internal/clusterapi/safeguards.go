@@ -28,14 +28,14 @@ func safeguardRoutes(r routes) {
 	rest.Handle(r, huma.Operation{
 		OperationID: "confirm-clock", Method: http.MethodPost, Path: "/api/v1/clock/confirm", Tags: []string{"cluster"}, Summary: "Confirm a manager's clock",
 		Description: "The clock becomes the log's time. Retention then deletes whatever is too old by it.",
-	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, cluster subject.Cluster, in *rest.Body[clockConfirmation]) (confirmedClock, error) {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, cluster service.Cluster, in *rest.Body[clockConfirmation]) (confirmedClock, error) {
 		now, err := cluster.ConfirmClock(ctx, r.Actor(ctx), futago.MemberID(in.Body.Member))
 		return confirmedClock{now}, err
 	})
 	rest.Handle(r, huma.Operation{
 		OperationID: "end-safe-mode", Method: http.MethodPost, Path: "/api/v1/safe-mode/end", Tags: []string{"cluster"}, Summary: "End safe mode",
 		Description: "The objects and tasks that were suspended after repeated crashes run again.",
-	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, cluster subject.Cluster, _ *struct{}) (safeModeEnd, error) {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, cluster service.Cluster, _ *struct{}) (safeModeEnd, error) {
 		resumed, err := cluster.EndSafeMode(ctx, r.Actor(ctx))
 		return safeModeEnd{append([]string{}, resumed...)}, err
 	})

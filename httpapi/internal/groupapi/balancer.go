@@ -33,13 +33,13 @@ func balancerRoutes(r routes) {
 		Description: "The agents of the real servers inspect their hosts. The request waits up to 6 s for them.",
 	}
 	rest.Errors(&diagnose, http.StatusNotFound)
-	rest.Handle(r, diagnose, rest.Operates("groups"), func(ctx context.Context, groups subject.Groups, in *input) ([]lb.Finding, error) {
+	rest.Handle(r, diagnose, rest.Operates("groups"), func(ctx context.Context, groups service.Groups, in *input) ([]lb.Finding, error) {
 		return groups.DiagnoseVirtualServices(ctx, in.Service)
 	})
 	rest.Do(r, huma.Operation{
 		OperationID: "operate-real-server", Method: http.MethodPost, Path: lb.OperationPath, Tags: tags, Summary: "Drain or enable a real server",
 		Description: "The response comes once the change is committed. The server's state shows when it has taken effect.",
-	}, rest.Operates("groups"), func(ctx context.Context, groups subject.Groups, in *rest.Body[lb.Operation]) error {
+	}, rest.Operates("groups"), func(ctx context.Context, groups service.Groups, in *rest.Body[lb.Operation]) error {
 		return groups.OperateRealServer(ctx, r.Actor(ctx), in.Body)
 	})
 }

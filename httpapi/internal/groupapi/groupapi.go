@@ -6,11 +6,11 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-type routes = rest.Routes[subject.Groups]
+type routes = rest.Routes[service.Groups]
 
 // Register adds the operations.
 func Register(router rest.Router) {
-	r := rest.For(router, func(c rest.Caller) subject.Groups { return c.Groups })
+	r := rest.For(router, func(c rest.Caller) service.Groups { return c.Groups })
 	guestRoutes(r)
 	balancerRoutes(r)
 }

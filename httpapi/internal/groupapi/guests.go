@@ -29,7 +29,7 @@ func guestRoutes(r routes) {
 		rest.Consistent
 		Guest string `query:"guest" maxLength:"64" doc:"Only this guest."`
 	}
-	rest.Handle(r, status, rest.Only(futago.RoleViewer), func(ctx context.Context, groups subject.Groups, in *statusInput) ([]guest.Status, error) {
+	rest.Handle(r, status, rest.Only(futago.RoleViewer), func(ctx context.Context, groups service.Groups, in *statusInput) ([]guest.Status, error) {
 		return groups.GuestStatus(ctx, in.Guest)
 	})
 
@@ -43,7 +43,7 @@ func guestRoutes(r routes) {
 	rest.Do(r, huma.Operation{
 		OperationID: "load-probe", Method: http.MethodPut, Path: path, Tags: tags, Summary: "Add or replace one probe of a guest",
 		Description: "Creates the guest if necessary. Its host then loads the probe, and the guest status shows the result.",
-	}, rest.Only(kinds.Guests.Write), func(ctx context.Context, _ subject.Groups, in *loadInput) error {
+	}, rest.Only(kinds.Guests.Write), func(ctx context.Context, _ service.Groups, in *loadInput) error {
 		if in.Body.Name != in.Probe {
 			return futago.Errorf(futago.CodeInvalid, "body.name: %q differs from %q in the path", in.Body.Name, in.Probe).WithAction("send the same name in both")
 		}
@@ -67,7 +67,7 @@ func guestRoutes(r routes) {
 	rest.Do(r, huma.Operation{
 		OperationID: "unload-probe", Method: http.MethodDelete, Path: path, Tags: tags, Summary: "Remove one probe of a guest",
 		Description: "Succeeds if the guest has no such probe.",
-	}, rest.Only(kinds.Guests.Write), func(ctx context.Context, _ subject.Groups, in *unloadInput) error {
+	}, rest.Only(kinds.Guests.Write), func(ctx context.Context, _ service.Groups, in *unloadInput) error {
 		return editGuest(ctx, r, in.Name, false, in.check(in.Probe), func(g *guest.Guest) {
 			g.Probes = slices.DeleteFunc(g.Probes, func(p guest.Probe) bool { return p.Name == in.Probe })
 		})

@@ -16,11 +16,11 @@ import (
 // limited is the service as a custom role sees it.
 type limited struct {
 	rest.Limits
-	next subject.Groups // not embedded: a new method must state its limits to compile
+	next service.Groups // not embedded: a new method must state its limits to compile
 }
 
 // Limited returns the service within the limits of a custom role.
-func Limited(next subject.Groups, limits rest.Limits) subject.Groups { return limited{limits, next} }
+func Limited(next service.Groups, limits rest.Limits) service.Groups { return limited{limits, next} }
 
 func (v limited) VirtualServices(ctx context.Context, pattern string) ([]lb.Service, error) {
 	if !v.Reads("groups") {
@@ -51,7 +51,7 @@ func (v limited) DiagnoseVirtualServices(ctx context.Context, pattern string) ([
 	return v.next.DiagnoseVirtualServices(ctx, pattern)
 }
 
-func (v limited) OperateRealServer(ctx context.Context, a subject.Actor, op lb.Operation) error {
+func (v limited) OperateRealServer(ctx context.Context, a service.Actor, op lb.Operation) error {
 	if err := v.CheckGroup(ctx, groupOf(op.Service)); err != nil {
 		return err
 	}

@@ -18,13 +18,13 @@ func batchRoutes(r routes) {
 	rest.Handle(r, huma.Operation{
 		OperationID: "start-days", Method: http.MethodPost, Path: batch.DaysPath, Tags: tags, Summary: "Start a job unit for a business day, or a range of days",
 		Description: "Each session has its day's variables and calendars, and waits until the previous day has succeeded.",
-	}, rest.Operates("jobs"), func(ctx context.Context, jobs subject.Jobs, in *rest.Body[batch.BusinessDays]) (batch.StartedDays, error) {
+	}, rest.Operates("jobs"), func(ctx context.Context, jobs service.Jobs, in *rest.Body[batch.BusinessDays]) (batch.StartedDays, error) {
 		return jobs.StartDays(rest.WithWarnings(ctx, r), r.Actor(ctx), in.Body)
 	})
 	rest.Handle(r, huma.Operation{
 		OperationID: "change-planned-run", Method: http.MethodPost, Path: "/api/v1/triggers/{name}/operate", Tags: tags, Summary: "Hold, cancel or move a planned run, or skip one of its jobs",
 		Description: "The trigger stays unchanged. The response is the run as it is now planned.",
-	}, rest.Operates("jobs"), func(ctx context.Context, jobs subject.Jobs, in *struct {
+	}, rest.Operates("jobs"), func(ctx context.Context, jobs service.Jobs, in *struct {
 		rest.Named
 		Body batch.PlanOperation
 	},

@@ -6,11 +6,11 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-type routes = rest.Routes[subject.Jobs]
+type routes = rest.Routes[service.Jobs]
 
 // Register adds the operations.
 func Register(router rest.Router) {
-	r := rest.For(router, func(c rest.Caller) subject.Jobs { return c.Jobs })
+	r := rest.For(router, func(c rest.Caller) service.Jobs { return c.Jobs })
 	workRoutes(r)
 	batchRoutes(r)
 	additionRoute(router)

@@ -18,20 +18,20 @@ import (
 // limited is the service as a custom role sees it.
 type limited struct {
 	rest.Limits
-	next subject.Jobs // not embedded: a new method must state its limits to compile
+	next service.Jobs // not embedded: a new method must state its limits to compile
 }
 
 // Limited returns the service within the limits of a custom role.
-func Limited(next subject.Jobs, limits rest.Limits) subject.Jobs { return limited{limits, next} }
+func Limited(next service.Jobs, limits rest.Limits) service.Jobs { return limited{limits, next} }
 
-func (v limited) StartDays(ctx context.Context, a subject.Actor, req batch.BusinessDays) (batch.StartedDays, error) {
+func (v limited) StartDays(ctx context.Context, a service.Actor, req batch.BusinessDays) (batch.StartedDays, error) {
 	if err := v.CheckStored(ctx, req.Unit); err != nil {
 		return batch.StartedDays{}, err
 	}
 	return v.next.StartDays(ctx, a, req)
 }
 
-func (v limited) ChangePlannedRun(ctx context.Context, a subject.Actor, trigger string, op batch.PlanOperation) (futago.PlannedStart, error) {
+func (v limited) ChangePlannedRun(ctx context.Context, a service.Actor, trigger string, op batch.PlanOperation) (futago.PlannedStart, error) {
 	if err := v.CheckStoredTrigger(ctx, trigger); err != nil {
 		return futago.PlannedStart{}, err
 	}
@@ -72,13 +72,13 @@ func (v limited) visible(list []work.UnfinishedWork, err error) ([]work.Unfinish
 }
 
 // CheckWork refuses work whose unit is outside the limits, now or in the work's latest session.
-func CheckWork(ctx context.Context, unlimited subject.Jobs, limits rest.Limits, id string) error {
+func CheckWork(ctx context.Context, unlimited service.Jobs, limits rest.Limits, id string) error {
 	unit, latest, err := unlimited.WorkUnits(ctx, id)
 	if err != nil {
 		return err
 	}
 	if unit == "" {
-		return owed.NotFound.Error(futago.CodeNotFound, id)
+		return workfact.NotFound.Error(futago.CodeNotFound, id)
 	}
 	if latest != nil {
 		if err := limits.Check(ctx, func(r access.Reach) error { return r.CheckUnit(*latest) }); err != nil {
@@ -88,7 +88,7 @@ func CheckWork(ctx context.Context, unlimited subject.Jobs, limits rest.Limits, 
 	return limits.CheckStored(ctx, unit)
 }
 
-func (v limited) OperateWork(ctx context.Context, a subject.Actor, id string, op work.WorkOperation) (work.WorkOutcome, error) {
+func (v limited) OperateWork(ctx context.Context, a service.Actor, id string, op work.WorkOperation) (work.WorkOutcome, error) {
 	if err := CheckWork(ctx, v.next, v.Limits, id); err != nil {
 		return work.WorkOutcome{}, err
 	}

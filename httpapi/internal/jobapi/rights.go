@@ -16,7 +16,7 @@ import (
 // same right as the request that does so directly.
 type Rights struct {
 	// All is the service without limits.
-	All subject.Jobs
+	All service.Jobs
 	// Operating returns the limits that the account has when it operates jobs.
 	Operating func() rest.Limits
 }

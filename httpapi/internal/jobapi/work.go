@@ -16,7 +16,7 @@ func workRoutes(r routes) {
 	rest.Handle(r, huma.Operation{
 		OperationID: "list-work", Path: work.Path, Tags: tags, Summary: "List unfinished work",
 		Description: "Each due time, file, event or start by hand that has failed or was missed, and is neither complete nor waived. The oldest comes first.",
-	}, rest.Reads("jobs"), func(ctx context.Context, jobs subject.Jobs, in *struct {
+	}, rest.Reads("jobs"), func(ctx context.Context, jobs service.Jobs, in *struct {
 		Unit futago.JobID `query:"unit" doc:"Only the work of this unit."`
 		rest.Consistent
 	},
@@ -27,7 +27,7 @@ func workRoutes(r routes) {
 	rest.Handle(r, huma.Operation{
 		OperationID: "operate-work", Method: http.MethodPost, Path: work.Path + "/{id}/operate", Tags: tags, Summary: "Retry, accept or waive a piece of work",
 		Description: "retry runs what has failed and what follows it, with the unit as it is now. accept counts jobs as done, and continues. waive gives the rest up. continue is a retry with the unit as it was.",
-	}, rest.Operates("jobs"), func(ctx context.Context, jobs subject.Jobs, in *struct {
+	}, rest.Operates("jobs"), func(ctx context.Context, jobs service.Jobs, in *struct {
 		ID   string `path:"id" maxLength:"64" doc:"Of the work, of one of its sessions, or of a unit with one unfinished piece."`
 		Body work.WorkOperation
 	},

@@ -32,8 +32,8 @@ func RegisterCallURL(router rest.Router, origins func(context.Context) []string)
 		Summary: "Create the URL of a call monitor", Description: "It is shown once, and is valid until it is renewed or the monitor is removed.",
 	}
 	rest.Errors(&op, http.StatusNotFound, http.StatusConflict)
-	r := rest.For(router, func(c rest.Caller) subject.Monitors { return c.Monitors })
-	rest.Handle(r, op, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *input) (display.Link, error) {
+	r := rest.For(router, func(c rest.Caller) service.Monitors { return c.Monitors })
+	rest.Handle(r, op, rest.Writes("monitors"), func(ctx context.Context, monitors service.Monitors, in *input) (display.Link, error) {
 		path, err := monitors.IssueCallURL(ctx, in.Name, in.Body)
 		link := display.Link{Path: path, URLs: origins(ctx)}
 		for i := range link.URLs {
@@ -44,7 +44,7 @@ func RegisterCallURL(router rest.Router, origins func(context.Context) []string)
 }
 
 // MountCalls adds the URLs that jobs request. Their secret stands for a sign-in.
-func MountCalls(r chi.Router, server rest.Server, monitors subject.Monitors) {
+func MountCalls(r chi.Router, server rest.Server, monitors service.Monitors) {
 	if monitors == nil {
 		return
 	}
@@ -56,7 +56,7 @@ func MountCalls(r chi.Router, server rest.Server, monitors subject.Monitors) {
 	}
 }
 
-func takeCall(w http.ResponseWriter, r *http.Request, server rest.Server, monitors subject.Monitors) {
+func takeCall(w http.ResponseWriter, r *http.Request, server rest.Server, monitors service.Monitors) {
 	ctx, cancel := context.WithTimeout(r.Context(), callTimeout)
 	defer cancel()
 	w.Header().Set("Cache-Control", "no-store")

@@ -17,7 +17,7 @@ func deviceRoutes(r routes) {
 		Description: "The leader reads them with the node's SNMP settings. A device that does not answer gives 409.",
 	}
 	rest.Errors(&op, http.StatusNotFound)
-	rest.Handle(r, op, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *rest.Body[device.WalkRequest]) (device.WalkPage, error) {
+	rest.Handle(r, op, rest.Writes("monitors"), func(ctx context.Context, monitors service.Monitors, in *rest.Body[device.WalkRequest]) (device.WalkPage, error) {
 		return monitors.WalkSNMP(ctx, in.Body)
 	})
 }

@@ -19,11 +19,11 @@ import (
 // limited is the service as a custom role sees it.
 type limited struct {
 	rest.Limits
-	next subject.Monitors // not embedded: a new method must state its limits to compile
+	next service.Monitors // not embedded: a new method must state its limits to compile
 }
 
 // Limited returns the service within the limits of a custom role.
-func Limited(next subject.Monitors, limits rest.Limits) subject.Monitors {
+func Limited(next service.Monitors, limits rest.Limits) service.Monitors {
 	return limited{limits, next}
 }
 
@@ -82,15 +82,15 @@ func (v limited) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monit
 	return v.next.TestMonitor(ctx, m)
 }
 
-func (v limited) UseTemplate(ctx context.Context, a subject.Actor, in templates.TemplateIntent) (templates.TemplateOutcome, error) {
+func (v limited) UseTemplate(ctx context.Context, a service.Actor, in templates.TemplateIntent) (templates.TemplateOutcome, error) {
 	return v.next.UseTemplate(ctx, a, in)
 }
 
-func (v limited) DismissOffer(ctx context.Context, a subject.Actor, d discovery.OfferDismissal) error {
+func (v limited) DismissOffer(ctx context.Context, a service.Actor, d discovery.OfferDismissal) error {
 	return v.next.DismissOffer(ctx, a, d)
 }
 
-func (v limited) UpdateTemplate(ctx context.Context, a subject.Actor, in templates.TemplateUpdate) (templates.UpdateOutcome, error) {
+func (v limited) UpdateTemplate(ctx context.Context, a service.Actor, in templates.TemplateUpdate) (templates.UpdateOutcome, error) {
 	return v.next.UpdateTemplate(ctx, a, in)
 }
 
@@ -114,7 +114,7 @@ func (v limited) ScanRecords() (record.Reader, error) {
 	return nil, v.Closed("ScanRecords")
 }
 
-func (v limited) WriteScans(context.Context, subject.Actor, func(record.Reader, *record.Batch) error) error {
+func (v limited) WriteScans(context.Context, service.Actor, func(record.Reader, *record.Batch) error) error {
 	return v.Closed("WriteScans")
 }
 

@@ -6,11 +6,11 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-type routes = rest.Routes[subject.Monitors]
+type routes = rest.Routes[service.Monitors]
 
 // Register adds the operations.
 func Register(router rest.Router) {
-	r := rest.For(router, func(c rest.Caller) subject.Monitors { return c.Monitors })
+	r := rest.For(router, func(c rest.Caller) service.Monitors { return c.Monitors })
 	monitorRoutes(r)
 	reportRoutes(r)
 	seriesRoutes(r)

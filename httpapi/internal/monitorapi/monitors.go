@@ -24,13 +24,13 @@ func monitorRoutes(r routes) {
 		rest.Consistent
 		monitoring.Query
 	}
-	rest.Handle(r, status, rest.Reads("monitors"), func(ctx context.Context, monitors subject.Monitors, in *input) (monitoring.Page, error) {
+	rest.Handle(r, status, rest.Reads("monitors"), func(ctx context.Context, monitors service.Monitors, in *input) (monitoring.Page, error) {
 		return monitors.MonitorStatus(ctx, in.Query)
 	})
 	rest.Handle(r, huma.Operation{
 		OperationID: "test-monitor", Method: http.MethodPost, Path: monitoring.TestPath, Tags: tags, Summary: "Run a monitor once",
 		Description: "Nothing is stored and no alert is raised. A repeated request checks again. On UNREGISTERED, a check that names its own target runs without a node.",
-	}, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *rest.Body[monitoring.Monitor]) ([]monitoring.Status, error) {
+	}, rest.Writes("monitors"), func(ctx context.Context, monitors service.Monitors, in *rest.Body[monitoring.Monitor]) ([]monitoring.Status, error) {
 		if monitoring.NamesRelay(in.Body.Via) { // the relay receives the credentials of nodes
 			if err := cmp.Or(r.Caller(ctx).MayWrite(kinds.Nodes.Info), mayRelayCredentials(ctx, r, &in.Body.Check)); err != nil {
 				return nil, err
@@ -46,7 +46,7 @@ func mayRelayCredentials(ctx context.Context, r routes, c *monitoring.Check) err
 	if refusal == nil || !c.UsesCredential() {
 		return nil
 	}
-	all, err := subject.All(ctx, r.Caller(ctx).Objects, monitoring.Credentials)
+	all, err := service.All(ctx, r.Caller(ctx).Objects, monitoring.Credentials)
 	if len(all) == 0 {
 		return err
 	}

@@ -26,7 +26,7 @@ func offerRoutes(r routes) {
 			"To accept an offer, POST its template, use and values to " + templates.UsesPath + ".",
 	}
 	rest.Errors(&list, http.StatusNotFound, http.StatusConflict)
-	rest.Handle(r, list, rest.Reads("monitors"), func(ctx context.Context, _ subject.Monitors, in *templateUsesInput) (discovery.NodeOffers, error) {
+	rest.Handle(r, list, rest.Reads("monitors"), func(ctx context.Context, _ service.Monitors, in *templateUsesInput) (discovery.NodeOffers, error) {
 		site, err := readOfferSite(ctx, r.Caller(ctx))
 		if err != nil {
 			return discovery.NodeOffers{}, err
@@ -42,7 +42,7 @@ func offerRoutes(r routes) {
 		Description: "It stays dismissed, also if the service is restarted or the node is rewritten.",
 	}
 	rest.Errors(&dismiss, http.StatusNotFound)
-	rest.Handle(r, dismiss, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *rest.Body[discovery.OfferDismissal]) (discovery.OfferDismissal, error) {
+	rest.Handle(r, dismiss, rest.Writes("monitors"), func(ctx context.Context, monitors service.Monitors, in *rest.Body[discovery.OfferDismissal]) (discovery.OfferDismissal, error) {
 		return in.Body, monitors.DismissOffer(ctx, r.Actor(ctx), in.Body)
 	})
 }
@@ -51,7 +51,7 @@ func offerRoutes(r routes) {
 type offerSite struct {
 	templates.Site
 	all      []templates.Available
-	monitors subject.Monitors
+	monitors service.Monitors
 }
 
 func readOfferSite(ctx context.Context, c rest.Caller) (s offerSite, err error) {
@@ -62,10 +62,10 @@ func readOfferSite(ctx context.Context, c rest.Caller) (s offerSite, err error) 
 	if s.all, err = availableTemplates(ctx, c); err != nil {
 		return s, err
 	}
-	if s.Monitors, err = subject.All(ctx, c.Objects, monitoring.Monitors); err != nil {
+	if s.Monitors, err = service.All(ctx, c.Objects, monitoring.Monitors); err != nil {
 		return s, err
 	}
-	credentials, err := subject.All(ctx, c.Objects, monitoring.Credentials)
+	credentials, err := service.All(ctx, c.Objects, monitoring.Credentials)
 	s.Credentials = monitoring.NewCredentialSet(credentials)
 	if futago.CodeOf(err) == futago.CodeForbidden { // the offers then name none
 		return s, nil

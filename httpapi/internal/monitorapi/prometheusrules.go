@@ -34,7 +34,7 @@ func serveRules(server rest.Server, w http.ResponseWriter, r *http.Request) erro
 		return err
 	}
 	defer leave()
-	monitors, err := subject.All(ctx, caller.Objects, monitoring.Monitors)
+	monitors, err := service.All(ctx, caller.Objects, monitoring.Monitors)
 	if err != nil {
 		return err
 	}
@@ -49,7 +49,7 @@ func serveRules(server rest.Server, w http.ResponseWriter, r *http.Request) erro
 	return timeseries.Succeed(w, map[string][]*promalert.ListedGroup{"groups": groups})
 }
 
-func ruleGroups(ctx context.Context, service subject.Monitors, monitors []monitoring.Monitor) ([]*promalert.ListedGroup, error) {
+func ruleGroups(ctx context.Context, service service.Monitors, monitors []monitoring.Monitor) ([]*promalert.ListedGroup, error) {
 	groups, listed := []*promalert.ListedGroup{}, 0
 	ofNode := map[futago.FacilityID]*promalert.ListedGroup{}
 	for _, m := range monitors {

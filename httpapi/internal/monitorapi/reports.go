@@ -31,7 +31,7 @@ func reportRoutes(r routes) {
 	addReport(r, huma.Operation{
 		OperationID: "report-availability", Path: report.AvailabilityPath, Tags: []string{"monitoring"}, Summary: "Report availability",
 		Description: "Time is up, down, in maintenance or without data. A node is down while any of its monitors fails.",
-	}, rest.Reads("monitors"), func(ctx context.Context, monitors subject.Monitors, in *availabilityInput) (none report.Availability, _ error) {
+	}, rest.Reads("monitors"), func(ctx context.Context, monitors service.Monitors, in *availabilityInput) (none report.Availability, _ error) {
 		period, err := periodOf(in.When, r.Now())
 		if err != nil {
 			return none, err

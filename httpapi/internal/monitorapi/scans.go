@@ -56,7 +56,7 @@ func scanRoutes(r routes) {
 	rest.Handle(r, operation("list-scans", http.MethodGet, "", "List the scans of discovery", "The oldest first."), rest.Only(futago.RoleViewer), listScans)
 	rest.Handle(r, operation("get-scan", http.MethodGet, "/{id}", "Get a scan", "Poll it until its state is complete or incomplete."), rest.Only(futago.RoleViewer), getScan)
 	rest.Handle(r, operation("get-scan-proposal", http.MethodGet, "/{id}/proposal", "Get what a scan proposes", "Compares its findings with the current configuration."), rest.Only(futago.RoleViewer),
-		func(ctx context.Context, _ subject.Monitors, in *proposalInput) (discovery.ScanProposal, error) {
+		func(ctx context.Context, _ service.Monitors, in *proposalInput) (discovery.ScanProposal, error) {
 			p, _, err := scanProposal(ctx, r.Caller(ctx), in)
 			return p, err
 		})
@@ -67,7 +67,7 @@ func scanRoutes(r routes) {
 		rest.Only(futago.RoleOperator), scanChanges{r}.acceptScan)
 }
 
-func listScans(ctx context.Context, monitors subject.Monitors, _ *struct{ rest.Consistent }) ([]discovery.Scan, error) {
+func listScans(ctx context.Context, monitors service.Monitors, _ *struct{ rest.Consistent }) ([]discovery.Scan, error) {
 	r, err := monitors.ScanRecords()
 	if err != nil {
 		return nil, err
@@ -76,7 +76,7 @@ func listScans(ctx context.Context, monitors subject.Monitors, _ *struct{ rest.C
 	return append([]discovery.Scan{}, all...), err
 }
 
-func getScan(ctx context.Context, monitors subject.Monitors, in *scanInput) (discovery.Scan, error) {
+func getScan(ctx context.Context, monitors service.Monitors, in *scanInput) (discovery.Scan, error) {
 	r, err := monitors.ScanRecords()
 	if err != nil {
 		return discovery.Scan{}, err
@@ -87,7 +87,7 @@ func getScan(ctx context.Context, monitors subject.Monitors, in *scanInput) (dis
 // scanChanges has the handlers that start, stop and accept scans.
 type scanChanges struct{ rest.Server }
 
-func (h scanChanges) startScan(ctx context.Context, monitors subject.Monitors, in *rest.Body[scanRequest]) (discovery.Scan, error) {
+func (h scanChanges) startScan(ctx context.Context, monitors service.Monitors, in *rest.Body[scanRequest]) (discovery.Scan, error) {
 	who := h.Actor(ctx)
 	x, err := h.Caller(ctx).Site.Repository(ctx)
 	if err != nil {
@@ -133,7 +133,7 @@ func (h scanChanges) setCredential(ctx context.Context, c monitoring.Credential,
 	return err
 }
 
-func (h scanChanges) stopScan(ctx context.Context, monitors subject.Monitors, in *stopScanInput) (discovery.Scan, error) {
+func (h scanChanges) stopScan(ctx context.Context, monitors service.Monitors, in *stopScanInput) (discovery.Scan, error) {
 	who := h.Actor(ctx)
 	var s discovery.Scan
 	err := monitors.WriteScans(ctx, who, func(r record.Reader, batch *record.Batch) (err error) {
@@ -157,7 +157,7 @@ func scanProposal(ctx context.Context, c rest.Caller, in *proposalInput) (p disc
 	}
 	hosts, errHosts := s.Hosts(ctx, r)
 	site, available, errSite := templateSite(ctx, c)
-	credentials, err := subject.All(ctx, c.Objects, monitoring.Credentials)
+	credentials, err := service.All(ctx, c.Objects, monitoring.Credentials)
 	if err := cmp.Or(errHosts, errSite, err); err != nil {
 		return p, w, err
 	}
@@ -166,17 +166,17 @@ func scanProposal(ctx context.Context, c rest.Caller, in *proposalInput) (p disc
 
 // nextStep returns the actor of one of a request's several changes. Those of a repeated
 // request differ from the first ones, so they must not share IDs.
-func nextStep(who subject.Actor) subject.Actor {
+func nextStep(who service.Actor) service.Actor {
 	_, _ = rand.Read(who.Proposal[:]) // never fails
 	return who
 }
 
-func (h scanChanges) acceptScan(ctx context.Context, _ subject.Monitors, in *acceptInput) (discovery.ScanProposal, error) {
+func (h scanChanges) acceptScan(ctx context.Context, _ service.Monitors, in *acceptInput) (discovery.ScanProposal, error) {
 	who := h.Actor(ctx)
 	var p discovery.ScanProposal
 	var later []resource.Objects
 	request := resource.RequestOf(ctx)
-	differences, err := h.Caller(ctx).ChangeRepository(resource.WithRequest(ctx, request), nextStep(who), func(e *repository.Edit) (err error) {
+	differences, err := h.Caller(ctx).ChangeRepository(resource.WithRequest(ctx, request), nextStep(who), func(e *node.Edit) (err error) {
 		var w discovery.Writes
 		if p, w, err = scanProposal(ctx, h.Caller(ctx), &proposalInput{ID: in.ID, ScanSelection: *cmp.Or(in.Body, &discovery.ScanSelection{})}); err != nil {
 			return err

@@ -16,19 +16,19 @@ func seriesRoutes(r routes) {
 	rest.Handle(r, huma.Operation{
 		OperationID: "top-series", Path: timeseries.UsagePath, Tags: []string{"monitoring"}, Summary: "List who has the most series",
 		Description: "The leader counts them, so a standby forwards the request.", Middlewares: huma.Middlewares{r.AtLeader},
-	}, rest.Only(futago.RoleViewer), func(ctx context.Context, monitors subject.Monitors, _ *rest.Consistent) (timeseries.Usage, error) {
+	}, rest.Only(futago.RoleViewer), func(ctx context.Context, monitors service.Monitors, _ *rest.Consistent) (timeseries.Usage, error) {
 		return topSeries(ctx, monitors)
 	})
 	rest.Handle(r, huma.Operation{
 		OperationID: "delete-series", Method: http.MethodPost, Path: timeseries.DeletePath, Tags: []string{"monitoring"}, Summary: "Delete series with their samples",
 		Description: "A series that is still reported begins again.",
-	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, monitors subject.Monitors, in *rest.Body[timeseries.Deletion]) (timeseries.Deleted, error) {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, monitors service.Monitors, in *rest.Body[timeseries.Deletion]) (timeseries.Deleted, error) {
 		deleted, err := deleteSeries(ctx, monitors, in.Body)
 		return timeseries.Deleted{Series: deleted}, err
 	})
 }
 
-func topSeries(ctx context.Context, monitors subject.Monitors) (timeseries.Usage, error) {
+func topSeries(ctx context.Context, monitors service.Monitors) (timeseries.Usage, error) {
 	source, err := monitors.MetricHistory(ctx)
 	if err != nil {
 		return timeseries.Usage{}, err
@@ -40,7 +40,7 @@ func topSeries(ctx context.Context, monitors subject.Monitors) (timeseries.Usage
 	return source.Usage(ctx, census)
 }
 
-func deleteSeries(ctx context.Context, monitors subject.Monitors, d timeseries.Deletion) (int, error) {
+func deleteSeries(ctx context.Context, monitors service.Monitors, d timeseries.Deletion) (int, error) {
 	source, err := monitors.MetricHistory(ctx)
 	if err != nil {
 		return 0, err

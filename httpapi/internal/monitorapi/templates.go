@@ -38,7 +38,7 @@ func templateRoutes(r routes) {
 	rest.Handle(r, huma.Operation{
 		OperationID: "list-available-templates", Path: templates.AvailablePath, Tags: tags, Summary: "List the site's and the shipped templates",
 		Description: "Sorted by name.",
-	}, rest.Writes("monitors").As(futago.RoleViewer), func(ctx context.Context, _ subject.Monitors, in *struct{ rest.Consistent }) ([]templates.Available, error) {
+	}, rest.Writes("monitors").As(futago.RoleViewer), func(ctx context.Context, _ service.Monitors, in *struct{ rest.Consistent }) ([]templates.Available, error) {
 		return availableTemplates(ctx, r.Caller(ctx))
 	})
 	plan := huma.Operation{
@@ -46,7 +46,7 @@ func templateRoutes(r routes) {
 		Description: "Changes nothing. It previews a POST to " + templates.UsesPath + ", and lists the monitors to test.",
 	}
 	rest.Errors(&plan, http.StatusNotFound, http.StatusConflict)
-	rest.Handle(r, plan, rest.Writes("monitors"), func(ctx context.Context, _ subject.Monitors, in *templatePlanInput) (templates.Plan, error) {
+	rest.Handle(r, plan, rest.Writes("monitors"), func(ctx context.Context, _ service.Monitors, in *templatePlanInput) (templates.Plan, error) {
 		return planTemplate(ctx, r.Caller(ctx), in)
 	})
 	uses := huma.Operation{
@@ -54,7 +54,7 @@ func templateRoutes(r routes) {
 		Description: "Sorted by template.",
 	}
 	rest.Errors(&uses, http.StatusNotFound)
-	rest.Handle(r, uses, rest.Reads("monitors"), func(ctx context.Context, _ subject.Monitors, in *templateUsesInput) ([]templates.AppliedTemplate, error) {
+	rest.Handle(r, uses, rest.Reads("monitors"), func(ctx context.Context, _ service.Monitors, in *templateUsesInput) ([]templates.AppliedTemplate, error) {
 		return templateUses(ctx, r.Caller(ctx), futago.FacilityID(in.Node))
 	})
 	use := huma.Operation{
@@ -63,7 +63,7 @@ func templateRoutes(r routes) {
 			"A node is created for an agent that has none, and for a name that is given the template's variables.",
 	}
 	rest.Errors(&use, http.StatusPreconditionFailed)
-	rest.Handle(r, use, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *rest.Body[templates.TemplateIntent]) (templates.TemplateOutcome, error) {
+	rest.Handle(r, use, rest.Writes("monitors"), func(ctx context.Context, monitors service.Monitors, in *rest.Body[templates.TemplateIntent]) (templates.TemplateOutcome, error) {
 		var err error
 		if in.Body.Offered, err = offeredValues(ctx, r.Caller(ctx), &in.Body); err != nil {
 			return templates.TemplateOutcome{}, err
@@ -79,7 +79,7 @@ func templateRoutes(r routes) {
 		Description: "They follow its newest version, together or not at all. The nodes' values, overrides, pauses and the site's edits stay.",
 	}
 	rest.Errors(&update, http.StatusNotFound)
-	rest.Handle(r, update, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *rest.Body[templates.TemplateUpdate]) (templates.UpdateOutcome, error) {
+	rest.Handle(r, update, rest.Writes("monitors"), func(ctx context.Context, monitors service.Monitors, in *rest.Body[templates.TemplateUpdate]) (templates.UpdateOutcome, error) {
 		return monitors.UpdateTemplate(ctx, r.Actor(ctx), in.Body)
 	})
 }
@@ -98,7 +98,7 @@ func templateUses(ctx context.Context, c rest.Caller, node futago.FacilityID) ([
 	if err != nil {
 		return nil, err
 	}
-	monitors, err := subject.All(ctx, c.Objects, monitoring.Monitors)
+	monitors, err := service.All(ctx, c.Objects, monitoring.Monitors)
 	if err != nil {
 		return nil, err
 	}
@@ -139,8 +139,8 @@ func templateSite(ctx context.Context, c rest.Caller) (site templates.Site, _ []
 	var errs [4]error
 	var all []templates.Available
 	all, errs[0] = availableTemplates(ctx, c)
-	site.Monitors, errs[1] = subject.All(ctx, c.Objects, monitoring.Monitors)
-	site.Dependencies, errs[2] = subject.All(ctx, c.Objects, alert.Dependencies)
+	site.Monitors, errs[1] = service.All(ctx, c.Objects, monitoring.Monitors)
+	site.Dependencies, errs[2] = service.All(ctx, c.Objects, alert.Dependencies)
 	site.Agents, errs[3] = c.Site.Agents(ctx)
 	return site.WithOrigins(all), all, cmp.Or(errs[:]...)
 }

@@ -23,12 +23,12 @@ import (
 // limited is the service as a custom role sees it.
 type limited struct {
 	rest.Limits
-	next subject.Objects // not embedded: a new method must state its limits to compile
+	next service.Objects // not embedded: a new method must state its limits to compile
 	jobs jobapi.Rights
 }
 
 // Limited returns the service within the limits of a custom role.
-func Limited(next subject.Objects, limits rest.Limits, jobs jobapi.Rights) subject.Objects {
+func Limited(next service.Objects, limits rest.Limits, jobs jobapi.Rights) service.Objects {
 	return limited{limits, next, jobs}
 }
 
@@ -113,7 +113,7 @@ func ownsSilence(r access.Reach, doc json.RawMessage) bool {
 
 // ChangeObjects lets a limited role change only its own silences. It can write no other declared kind.
 // A route needs the right to what it starts.
-func (v limited) ChangeObjects(ctx context.Context, a subject.Actor, k resource.Kind, c resource.Change) ([]resource.Object, error) {
+func (v limited) ChangeObjects(ctx context.Context, a service.Actor, k resource.Kind, c resource.Change) ([]resource.Object, error) {
 	if k == alert.Routes {
 		for _, doc := range c.Set {
 			if err := v.checkRouteStarts(ctx, doc); err != nil {
@@ -152,7 +152,7 @@ func (v limited) ChangeObjects(ctx context.Context, a subject.Actor, k resource.
 	return v.next.ChangeObjects(ctx, a, k, c)
 }
 
-func (v limited) SetJobUnits(ctx context.Context, a subject.Actor, list []futago.JobUnit) ([]string, error) {
+func (v limited) SetJobUnits(ctx context.Context, a service.Actor, list []futago.JobUnit) ([]string, error) {
 	for _, u := range list {
 		if err := v.Check(ctx, func(r access.Reach) error {
 			return cmp.Or(r.CheckStored(u.ID), u.Validate(), r.CheckUnit(u), r.CheckConditions(u))
@@ -166,7 +166,7 @@ func (v limited) SetJobUnits(ctx context.Context, a subject.Actor, list []futago
 	return v.next.SetJobUnits(ctx, a, list)
 }
 
-func (v limited) SetTriggers(ctx context.Context, a subject.Actor, list []futago.Trigger) ([]string, error) {
+func (v limited) SetTriggers(ctx context.Context, a service.Actor, list []futago.Trigger) ([]string, error) {
 	for _, t := range list {
 		if err := cmp.Or(v.CheckStoredTrigger(ctx, t.Name), v.CheckTrigger(ctx, t)); err != nil {
 			return nil, fmt.Errorf("trigger %s: %w", t.Name, err)
@@ -182,11 +182,11 @@ func (v limited) References(context.Context, resource.Kind, string) ([]resource.
 	return nil, v.Closed("References")
 }
 
-func (v limited) SetGroups(context.Context, subject.Actor, []futago.Group) ([]string, error) {
+func (v limited) SetGroups(context.Context, service.Actor, []futago.Group) ([]string, error) {
 	return nil, v.Closed("SetGroups")
 }
 
-func (v limited) AddJob(context.Context, subject.Actor, batch.Addition) (batch.Added, error) {
+func (v limited) AddJob(context.Context, service.Actor, batch.Addition) (batch.Added, error) {
 	return batch.Added{}, v.Closed("AddJob")
 }
 

@@ -6,10 +6,10 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-type routes = rest.Routes[subject.Objects]
+type routes = rest.Routes[service.Objects]
 
 // Register adds the operations.
 func Register(router rest.Router) {
-	r := rest.For(router, func(c rest.Caller) subject.Objects { return c.Objects })
+	r := rest.For(router, func(c rest.Caller) service.Objects { return c.Objects })
 	referenceRoutes(r)
 }

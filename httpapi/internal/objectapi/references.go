@@ -24,7 +24,7 @@ func referenceRoutes(r routes) {
 		Description: "The references to one object, or without one all references whose target does not exist.",
 	}
 	rest.Errors(&op, http.StatusNotFound)
-	rest.Handle(r, op, rest.Only(futago.RoleViewer), func(ctx context.Context, objects subject.Objects, in *input) ([]resource.Link, error) {
+	rest.Handle(r, op, rest.Only(futago.RoleViewer), func(ctx context.Context, objects service.Objects, in *input) ([]resource.Link, error) {
 		k := kinds.At("/api/v1/" + path.Dir(in.To))
 		if k == nil && in.To != "" {
 			return nil, futago.Errorf(futago.CodeInvalid, "query.to: %q is not COLLECTION/NAME", in.To).WithAction("write it like scopes/WEB or monitors/ping")

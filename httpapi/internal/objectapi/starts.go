@@ -20,7 +20,7 @@ import (
 )
 
 // checkTriggerStarts refuses a trigger that adds or changes a start which the account could not ask for itself.
-func (v limited) checkTriggerStarts(ctx context.Context, a subject.Actor, t futago.Trigger) error {
+func (v limited) checkTriggerStarts(ctx context.Context, a service.Actor, t futago.Trigger) error {
 	refusal := v.jobs.MayStart(ctx, t.Start.Unit)
 	if futago.CodeOf(refusal) != futago.CodeForbidden {
 		return refusal
@@ -121,7 +121,7 @@ func (v limited) mayFire(ctx context.Context, channel string) error {
 }
 
 // readStored leaves the value as it is if the object does not exist.
-func readStored[T any](ctx context.Context, from subject.Objects, k *resource.Declaration[T], name string, value *T) error {
+func readStored[T any](ctx context.Context, from service.Objects, k *resource.Declaration[T], name string, value *T) error {
 	stored, err := from.GetObject(ctx, k, name)
 	if futago.CodeOf(err) == futago.CodeNotFound {
 		return nil

@@ -12,7 +12,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// inputsParam is the parameter of [owed.Subject] that lists the inputs of a piece of work.
+// inputsParam is the parameter of [workfact.Subject] that lists the inputs of a piece of work.
 const inputsParam = "inputs"
 
 // AlertInputs masks the inputs of work in the messages of a job alert. The alert does not say where
@@ -46,7 +46,7 @@ func AlertInputs(role *access.Role, a alert.Alert) alert.Alert {
 // withoutInputs masks the inputs in a fact, and in a text that contains its sentence.
 func withoutInputs(text string, f *futago.Fact) (string, *futago.Fact) {
 	hasInputs := func(subject *futago.Fact) bool { return fact.Arg(subject, inputsParam) != "" }
-	if !slices.ContainsFunc(fact.FindAll(f, owed.Subject), hasInputs) {
+	if !slices.ContainsFunc(fact.FindAll(f, workfact.Subject), hasInputs) {
 		return text, f
 	}
 	masked := maskInputs(f)
@@ -63,7 +63,7 @@ func maskInputs(f *futago.Fact) *futago.Fact {
 		return nil
 	}
 	masked := &futago.Fact{Code: f.Code, Args: maps.Clone(f.Args), Cause: maskInputs(f.Cause), Parts: maps.Clone(f.Parts)}
-	if fact.Is(f, owed.Subject) && f.Args[inputsParam] != "" {
+	if fact.Is(f, workfact.Subject) && f.Args[inputsParam] != "" {
 		masked.Args[inputsParam] = futago.Masked
 	}
 	for name, parts := range f.Parts {

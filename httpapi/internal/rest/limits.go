@@ -17,11 +17,11 @@ import (
 type Limits struct {
 	Role    *access.Role
 	site    Site
-	objects subject.Objects
+	objects service.Objects
 }
 
 // LimitsOf returns the limits of a role in a site, which it reads whole.
-func LimitsOf(role *access.Role, site Site, objects subject.Objects) Limits {
+func LimitsOf(role *access.Role, site Site, objects service.Objects) Limits {
 	return Limits{role, site, objects}
 }
 

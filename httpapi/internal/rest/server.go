@@ -31,7 +31,7 @@ type Server interface {
 
 	Caller(ctx context.Context) Caller
 	// Actor is who makes the change, with the ID that makes its repetition harmless.
-	Actor(ctx context.Context) subject.Actor
+	Actor(ctx context.Context) service.Actor
 	// Audit returns the audit entry in progress.
 	Audit(ctx context.Context) *access.Entry
 	SkipAudit(ctx context.Context)
@@ -58,7 +58,7 @@ type Server interface {
 
 // Caller is who makes a request, with everything that it can reach, within the limits of its role.
 type Caller struct {
-	subject.Services
+	service.Services
 	Site Site
 	Name string
 	// Role is the built-in role that the caller has on this route.
@@ -68,12 +68,12 @@ type Caller struct {
 	// MayWrite refuses a kind that the caller cannot change without limits.
 	MayWrite func(resource.Info) error
 	// ChangeRepository refuses a caller who cannot change all nodes.
-	ChangeRepository func(context.Context, subject.Actor, func(*repository.Edit) error) ([]repository.Difference, error)
+	ChangeRepository func(context.Context, service.Actor, func(*node.Edit) error) ([]node.Difference, error)
 }
 
 // Site is what routes and limits read from the released Backend.
 type Site interface {
-	Repository(ctx context.Context) (*repository.Index, error)
+	Repository(ctx context.Context) (*node.Index, error)
 	Agents(ctx context.Context) ([]futago.AgentStatus, error)
 	Event(ctx context.Context, id uint64) (futago.Event, error)
 	JobUnits(ctx context.Context) ([]futago.JobUnitHead, error)
@@ -84,8 +84,8 @@ type Site interface {
 }
 
 // WarnOfGap warns if a search begins before its history is complete.
-func WarnOfGap(ctx context.Context, server Server, history retention.Name, s subject.Search) {
-	gap := subject.Gap(ctx, server.Caller(ctx).Objects, history, s)
+func WarnOfGap(ctx context.Context, server Server, history retention.Name, s service.Search) {
+	gap := service.Gap(ctx, server.Caller(ctx).Objects, history, s)
 	if gap != nil {
 		server.Warn(ctx, fact.Text(gap))
 	}

@@ -69,7 +69,7 @@ func (s *simulatedNodes) run(ctx context.Context, node *nodehost.Node, id futago
 	var lease grant.Lease
 	for ctx.Err() == nil {
 		orders, sent, err := node.Report(ctx, r)
-		if lease.Run && control.Now() > lease.End() {
+		if lease.Run && controllerlink.Now() > lease.End() {
 			s.stops.Add(1)
 			lease = grant.Lease{}
 		}
@@ -85,7 +85,7 @@ func (s *simulatedNodes) run(ctx context.Context, node *nodehost.Node, id futago
 		case !o.Run && lease.Run:
 			s.stops.Add(1)
 		}
-		lease.Ordered(o, orders.Lease.D(), sent, control.Now())
+		lease.Ordered(o, orders.Lease.D(), sent, controllerlink.Now())
 		r.Groups = []futago.GroupOnHost{simulatedState(o)}
 	}
 }

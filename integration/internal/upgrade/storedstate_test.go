@@ -59,7 +59,7 @@ func (s *site) recordMirror(bin string) {
 	s.must(s.client("a").OperateGroup(s.t.Context(), "files", "", futago.GroupWord{Verb: "stop"}))
 	cfg, err := config.Load(s.path("a.toml"))
 	s.must(err)
-	dir, err := cluster.OpenShared(s.path("a"))
+	dir, err := member.OpenShared(s.path("a"))
 	s.must(err)
 	dialer := link.NewDialer(dir.Node().ClusterID, dir.Keys(), nil)
 	for member, at := range dir.Node().Members {

@@ -1,6 +1,6 @@
-// Package account makes and checks credentials: passwords and passphrases
+// Package password makes and checks credentials: passwords and passphrases
 // (argon2id, RFC 9106), and API tokens.
-package account
+package password
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package account_test
+package password_test
 
 import (
 	"strings"
@@ -9,7 +9,7 @@ import (
 )
 
 func TestPassword(t *testing.T) {
-	h, err := account.HashPassword(t.Context(), "correct horse battery")
+	h, err := password.HashPassword(t.Context(), "correct horse battery")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,27 +27,27 @@ func TestPassword(t *testing.T) {
 		"other algo": {strings.Replace(h, "argon2id", "argon2i", 1), "correct horse battery", futago.CodeCorrupt},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := futago.CodeOf(account.CheckPassword(t.Context(), c.hash, c.password)); got != c.want {
+			if got := futago.CodeOf(password.CheckPassword(t.Context(), c.hash, c.password)); got != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
 	}
-	if _, err := account.HashPassword(t.Context(), "elevenchars"); futago.CodeOf(err) != futago.CodeInvalid {
+	if _, err := password.HashPassword(t.Context(), "elevenchars"); futago.CodeOf(err) != futago.CodeInvalid {
 		t.Errorf("short password: %v", err)
 	}
 }
 
 func TestToken(t *testing.T) {
-	id, text, hash := account.NewToken()
-	gotID, gotHash, ok := account.SplitToken(text)
-	if !ok || gotID != id || !account.SameHash(gotHash, hash) {
+	id, text, hash := password.NewToken()
+	gotID, gotHash, ok := password.SplitToken(text)
+	if !ok || gotID != id || !password.SameHash(gotHash, hash) {
 		t.Errorf("SplitToken(%q) = %q, %q, %v; want %q, %q", text, gotID, gotHash, ok, id, hash)
 	}
 	if strings.Contains(text, hash) {
 		t.Error("the token holds its hash")
 	}
 	for _, bad := range []string{"", "fgt_", "fgt_.x", "fgt_x.", "x.y", "Bearer " + text} {
-		if _, _, ok := account.SplitToken(bad); ok {
+		if _, _, ok := password.SplitToken(bad); ok {
 			t.Errorf("SplitToken(%q) is a token", bad)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 func TestAllowanceSkipsCostlyRulesOnly(t *testing.T) {
-	c := Config{Names: mib.NewTable(nil), Nodes: &repository.Index{}}
+	c := Config{Names: mib.NewTable(nil), Nodes: &node.Index{}}
 	for i := range 40 {
 		pattern := fmt.Sprintf(`error.*(\w{1,100}){1,10}[#%%]{%d}`, i+2) // only the count fails
 		if i == 39 {
@@ -44,7 +44,7 @@ func TestAllowanceSkipsCostlyRulesOnly(t *testing.T) {
 
 func TestSkippedRulesAreNamedAndRaiseNothing(t *testing.T) {
 	const slow = `(\w{1,500})\b\s?[ax]\d?` // only a full search decides on \b
-	c := Config{Names: mib.NewTable(nil), Nodes: &repository.Index{}}
+	c := Config{Names: mib.NewTable(nil), Nodes: &node.Index{}}
 	for _, r := range []Rule{
 		{Name: "exclude", Event: Match{Pattern: "a", Exclude: slow}},
 		{Name: "other-kind", Event: Match{Pattern: slow, Kinds: []futago.Kind{futago.KindSNMPTrap}}},

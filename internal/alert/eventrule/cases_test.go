@@ -88,7 +88,7 @@ func TestAlertOnAnAddressThatJoinsANode(t *testing.T) {
 		up := packstest.Receive("S.4 M.2.2.1.1.5=5")
 		first := up.Source.Addr()
 		up.Source = netip.MustParseAddrPort("192.0.2.2:1")
-		c.Nodes = repository.New([]futago.Node{{ID: "r1", Addresses: []netip.Addr{first, up.Source.Addr()}}}, nil)
+		c.Nodes = node.New([]futago.Node{{ID: "r1", Addresses: []netip.Addr{first, up.Source.Addr()}}}, nil)
 		set := must(NewSet(c))
 		s.FollowNodes(set)
 		s.Sweep(set, minute(1))
@@ -277,7 +277,7 @@ func TestPolledNameIsTheNodesOwn(t *testing.T) {
 	c := config(parseRules(`{name: a, event: {pattern: down}}`)...)
 	address := netip.MustParseAddr("198.51.100.7")
 	router := futago.Node{ID: "lo", Addresses: []netip.Addr{address}, Inventory: &futago.Inventory{SystemName: "LO-RTR-01.example.net"}}
-	c.Nodes = repository.New([]futago.Node{router}, nil)
+	c.Nodes = node.New([]futago.Node{router}, nil)
 	set := must(NewSet(c))
 	for host, want := range map[string]string{"lo-rtr-01": "", "behind": "behind"} {
 		trap := packstest.Receive("<14>k: down")

@@ -81,7 +81,7 @@ func TestApply_UnreadableValueLowersNothing(t *testing.T) {
 func TestUpdateKeepsThePrefilterForOtherNodes(t *testing.T) {
 	c := config(parseRules(`{name: a, on: web, event: {pattern: fail}}`)...)
 	before := must(NewSet(c))
-	c.Nodes = repository.New(nil, nil)
+	c.Nodes = node.New(nil, nil)
 	after := must(before.Update(c))
 	if after.filter != before.filter || after.rules[0].event != before.rules[0].event {
 		t.Error("a change of nodes rebuilt the patterns")

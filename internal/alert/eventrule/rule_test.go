@@ -33,7 +33,7 @@ func config(rules ...Rule) Config {
 	for _, r := range rules {
 		compiled = append(compiled, must(Compile(r)))
 	}
-	return Config{Rules: compiled, Names: mib.NewTable(nil), Nodes: repository.New([]futago.Node{{ID: "web"}}, nil)}
+	return Config{Rules: compiled, Names: mib.NewTable(nil), Nodes: node.New([]futago.Node{{ID: "web"}}, nil)}
 }
 
 // trap is a custom trap of node web for "KEY=VALUE", its log line for "> LINE", and

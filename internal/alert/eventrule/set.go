@@ -20,7 +20,7 @@ type Config struct {
 	Rules     []*Compiled
 	Starts    map[string]Start
 	Names     *mib.Table
-	Nodes     *repository.Index
+	Nodes     *node.Index
 	Calendars map[string]*calendar.Calendar
 	// Ports may be nil.
 	Ports PortFinder

@@ -37,7 +37,7 @@ const handshakeTimeout = 5 * time.Second
 // Dialer connects to the other members. It is safe for concurrent use.
 type Dialer struct {
 	cluster string
-	keys    *cluster.Keys
+	keys    *member.Keys
 	book    atomic.Pointer[dial.Book]
 
 	mu      sync.Mutex // guards what follows
@@ -46,7 +46,7 @@ type Dialer struct {
 }
 
 // NewDialer returns a Dialer for the members at the given addresses (host:port).
-func NewDialer(clusterID string, keys *cluster.Keys, addrs map[futago.MemberID]string) *Dialer {
+func NewDialer(clusterID string, keys *member.Keys, addrs map[futago.MemberID]string) *Dialer {
 	d := &Dialer{cluster: clusterID, keys: keys, addrs: map[futago.MemberID]string{}, further: map[futago.MemberID][]string{}}
 	maps.Copy(d.addrs, addrs)
 	return d
@@ -82,8 +82,8 @@ func (d *Dialer) DialAt(ctx context.Context, m futago.MemberID, addr, proto stri
 type Options struct {
 	// Address to listen on.
 	Address string
-	Node    cluster.Node
-	Keys    *cluster.Keys
+	Node    member.Node
+	Keys    *member.Keys
 	// Members are where the others listen for the same protocols.
 	Members map[futago.MemberID]string
 	// Protocols that are served here.
@@ -96,7 +96,7 @@ type Link struct {
 	*Dialer
 	log     *slog.Logger
 	ln      net.Listener
-	refused *quiet.Log
+	refused *loglimit.Log
 
 	handlers  *http.ServeMux           // see Handle
 	accepted  map[string]chan net.Conn // by protocol; never changed
@@ -114,7 +114,7 @@ func Listen(ctx context.Context, o Options) (*Link, error) {
 	}
 	l := &Link{
 		Dialer: NewDialer(o.Node.ClusterID, o.Keys, o.Members),
-		log:    o.Logger.With("component", "link"), ln: ln, refused: quiet.New(time.Now), handlers: http.NewServeMux(), accepted: map[string]chan net.Conn{}, done: make(chan struct{}),
+		log:    o.Logger.With("component", "link"), ln: ln, refused: loglimit.New(time.Now), handlers: http.NewServeMux(), accepted: map[string]chan net.Conn{}, done: make(chan struct{}),
 	}
 	for _, p := range o.Protocols {
 		l.accepted[p] = make(chan net.Conn)

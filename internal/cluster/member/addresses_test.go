@@ -1,4 +1,4 @@
-package cluster_test
+package member_test
 
 import (
 	"errors"
@@ -11,10 +11,10 @@ import (
 func TestAddMember_ReissuesOwnCertificate(t *testing.T) {
 	d := initA(t, "127.0.0.1:7700")
 	old := d.Node().Members[futago.MemberA]
-	moved := cluster.Addresses{Cluster: "hosta.example.:7701", API: "hosta.example.:7700", Joins: old.Joins, Revision: 1}
+	moved := member.Addresses{Cluster: "hosta.example.:7701", API: "hosta.example.:7700", Joins: old.Joins, Revision: 1}
 	_, err := d.AddMember(futago.MemberA, moved)
 	_, stale := d.AddMember(futago.MemberA, old)
-	again, open := cluster.OpenShared(d.Path())
+	again, open := member.OpenShared(d.Path())
 	if err := errors.Join(err, stale, open); err != nil {
 		t.Fatal(err)
 	}

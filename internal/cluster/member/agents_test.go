@@ -1,4 +1,4 @@
-package cluster_test
+package member_test
 
 import (
 	"crypto"
@@ -30,7 +30,7 @@ func request(t *testing.T, key crypto.Signer) string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}))
 }
 
-func agentCA(t *testing.T, d *cluster.Dir) *cluster.AgentCA {
+func agentCA(t *testing.T, d *member.Dir) *member.AgentCA {
 	t.Helper()
 	ca, err := d.Keys().AgentCA()
 	if err != nil {
@@ -40,13 +40,13 @@ func agentCA(t *testing.T, d *cluster.Dir) *cluster.AgentCA {
 }
 
 // agent makes the certificate of an agent.
-func agent(t *testing.T, ca *cluster.AgentCA, until time.Time) tls.Certificate {
+func agent(t *testing.T, ca *member.AgentCA, until time.Time) tls.Certificate {
 	t.Helper()
 	pub, key, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
-	k, err := cluster.ParseAgentKey(request(t, key))
+	k, err := member.ParseAgentKey(request(t, key))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -173,8 +173,8 @@ func TestParseAgentKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	csr := request(t, key)
-	a, err := cluster.ParseAgentKey(csr)
-	b, err2 := cluster.ParseAgentKey(request(t, key))
+	a, err := member.ParseAgentKey(csr)
+	b, err2 := member.ParseAgentKey(request(t, key))
 	if err != nil || err2 != nil || a.AgentID("t") != b.AgentID("t") || a.AgentID("t") == a.AgentID("u") || len(a.AgentID("t")) != 32 {
 		t.Errorf("ids %q and %q, %v, %v", a.AgentID("t"), b.AgentID("t"), err, err2)
 	}
@@ -184,7 +184,7 @@ func TestParseAgentKey(t *testing.T) {
 		"not a certificate request": "hello", "not supported": request(t, large), "signature is wrong": string(pem.EncodeToMemory(block)),
 		"cannot be read": "-----BEGIN CERTIFICATE REQUEST-----\nMIIB\n-----END CERTIFICATE REQUEST-----\n",
 	} {
-		if _, err := cluster.ParseAgentKey(bad); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), name) {
+		if _, err := member.ParseAgentKey(bad); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), name) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -1,4 +1,4 @@
-package cluster_test
+package member_test
 
 import (
 	"os"
@@ -32,17 +32,17 @@ func TestSetAside(t *testing.T) {
 	d := initA(t, "127.0.0.1:7700")
 	dir, was := d.Path(), d.Node()
 	touch(t, dir, "raft.db", "snapshots/1", "spool/1")
-	if _, err := cluster.SetAside(dir, now, "spool"); futago.CodeOf(err) != futago.CodeConflict {
+	if _, err := member.SetAside(dir, now, "spool"); futago.CodeOf(err) != futago.CodeConflict {
 		t.Fatalf("a directory in use was set aside: %v", err)
 	}
 	if err := d.Close(); err != nil {
 		t.Fatal(err)
 	}
-	folder, err := cluster.SetAside(dir, now, "spool")
+	folder, err := member.SetAside(dir, now, "spool")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := cluster.Vacant(dir); err != nil {
+	if err := member.Vacant(dir); err != nil {
 		t.Error(err)
 	}
 	for _, name := range []string{"node.json", "pki/ca.key", "raft.db", "snapshots/1"} {
@@ -53,7 +53,7 @@ func TestSetAside(t *testing.T) {
 	if !there(dir, "spool/1") {
 		t.Error("the host's own files are gone")
 	}
-	n, k, err := cluster.Salvage(dir)
+	n, k, err := member.Salvage(dir)
 	if err != nil || n.Directory != was.Directory || k.Pin() != d.Keys().Pin() {
 		t.Errorf("of what was set aside, this is known: %+v, %v", n, err)
 	}
@@ -78,20 +78,20 @@ func TestSetAside_BrokeOff(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if o, err := cluster.Open(dir); err == nil {
+		if o, err := member.Open(dir); err == nil {
 			t.Errorf("after %v a manager can start", moved)
 			_ = o.Close()
 		}
-		if n, _, err := cluster.Salvage(dir); err != nil || n.Directory != was.Directory {
+		if n, _, err := member.Salvage(dir); err != nil || n.Directory != was.Directory {
 			t.Errorf("after %v: %+v, %v", moved, n, err)
 		}
-		if _, err := cluster.SetAside(dir, now); err != nil {
+		if _, err := member.SetAside(dir, now); err != nil {
 			t.Error(err)
 		}
-		if err := cluster.Vacant(dir); err != nil {
+		if err := member.Vacant(dir); err != nil {
 			t.Error(err)
 		}
-		if n, _, err := cluster.Salvage(dir); err != nil || n.Directory != was.Directory {
+		if n, _, err := member.Salvage(dir); err != nil || n.Directory != was.Directory {
 			t.Errorf("after %v and another try: %+v, %v", moved, n, err)
 		}
 	}
@@ -106,7 +106,7 @@ func TestSetAside_Order(t *testing.T) {
 	if err := d.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := cluster.SetAside(dir, now); err == nil {
+	if _, err := member.SetAside(dir, now); err == nil {
 		t.Fatal("node.json took the place of a folder")
 	}
 	if !there(dir, "node.json") || !there(dir, "raft.db") || !there(dir, "thirdvote.json") {
@@ -120,11 +120,11 @@ func TestSalvage_Certificate(t *testing.T) {
 	if err := os.Remove(d.Path("node.json")); err != nil {
 		t.Fatal(err)
 	}
-	n, k, err := cluster.Salvage(d.Path())
+	n, k, err := member.Salvage(d.Path())
 	if err != nil || k == nil || n.ClusterID != d.Node().ClusterID || n.Member != futago.MemberA || n.Members != nil {
 		t.Errorf("%+v, %v", n, err)
 	}
-	if _, k, err := cluster.Salvage(t.TempDir()); err == nil || k != nil {
+	if _, k, err := member.Salvage(t.TempDir()); err == nil || k != nil {
 		t.Error("an empty directory has keys")
 	}
 }
@@ -141,26 +141,26 @@ func TestJoin_Again(t *testing.T) {
 		return token
 	}
 	o := joinOptions(t, issue())
-	if m, was, err := cluster.ReadJoinToken(o.Token); err != nil || m != futago.MemberB || was.Cluster != "" {
+	if m, was, err := member.ReadJoinToken(o.Token); err != nil || m != futago.MemberB || was.Cluster != "" {
 		t.Errorf("%s was at %v, %v", m, was, err)
 	}
-	b, err := cluster.Join(t.Context(), o)
+	b, err := member.Join(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := b.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if token := cluster.PendingToken(o.Dir); token != "" {
+	if token := member.PendingToken(o.Dir); token != "" {
 		t.Error("a join that has ended is pending")
 	}
 	again := joinOptions(t, issue())
-	if _, was, err := cluster.ReadJoinToken(again.Token); err != nil || was.Cluster != o.Addresses.Cluster || was.API != o.Addresses.API {
+	if _, was, err := member.ReadJoinToken(again.Token); err != nil || was.Cluster != o.Addresses.Cluster || was.API != o.Addresses.API {
 		t.Errorf("b was at %v, %v", was, err)
 	}
 	// The issuer has taken it in, and the answer is lost.
 	touch(t, again.Dir, "pki") // where a folder has to be made
-	if _, err := cluster.Join(t.Context(), again); err == nil {
+	if _, err := member.Join(t.Context(), again); err == nil {
 		t.Fatal("it did not break off")
 	}
 	if err := os.Remove(filepath.Join(again.Dir, "pki")); err != nil {
@@ -169,8 +169,8 @@ func TestJoin_Again(t *testing.T) {
 	if got := a.Node().Members[futago.MemberB].Joins; got != 2 {
 		t.Fatalf("b has joined %d times", got)
 	}
-	again.Token = cluster.PendingToken(again.Dir)
-	if b, err = cluster.Join(t.Context(), again); err != nil {
+	again.Token = member.PendingToken(again.Dir)
+	if b, err = member.Join(t.Context(), again); err != nil {
 		t.Fatal(err)
 	}
 	defer b.Close()

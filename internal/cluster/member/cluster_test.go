@@ -1,4 +1,4 @@
-package cluster_test
+package member_test
 
 import (
 	"crypto/tls"
@@ -19,11 +19,11 @@ import (
 
 var now = time.Date(2026, 11, 22, 3, 0, 0, 0, time.UTC)
 
-func initA(t *testing.T, api string) *cluster.Dir {
+func initA(t *testing.T, api string) *member.Dir {
 	t.Helper()
-	d, err := cluster.Init(cluster.InitOptions{
-		Dir: filepath.Join(t.TempDir(), "a"), ClusterName: "test", ThirdVote: cluster.ThirdVoteRegister, Invitation: "fgw1.x",
-		Addresses: cluster.Addresses{Cluster: "127.0.0.1:7701", API: api}, Now: time.Now(),
+	d, err := member.Init(member.InitOptions{
+		Dir: filepath.Join(t.TempDir(), "a"), ClusterName: "test", ThirdVote: member.ThirdVoteRegister, Invitation: "fgw1.x",
+		Addresses: member.Addresses{Cluster: "127.0.0.1:7701", API: api}, Now: time.Now(),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -33,20 +33,20 @@ func initA(t *testing.T, api string) *cluster.Dir {
 }
 
 // issuer makes a founder that answers joins.
-func issuer(t *testing.T, clock func() time.Time) (*cluster.Dir, *cluster.Admission) {
+func issuer(t *testing.T, clock func() time.Time) (*member.Dir, *member.Admission) {
 	t.Helper()
 	ln := listen(t, "127.0.0.1:0")
 	d := initA(t, ln.Addr().String())
-	adm := cluster.NewAdmission(d, clock, nil)
+	adm := member.NewAdmission(d, clock, nil)
 	serveOn(t, ln, d, adm)
 	return d, adm
 }
 
 // serve answers joins at d's API address.
-func serve(t *testing.T, d *cluster.Dir, clock func() time.Time) *cluster.Admission {
+func serve(t *testing.T, d *member.Dir, clock func() time.Time) *member.Admission {
 	t.Helper()
 	n := d.Node()
-	adm := cluster.NewAdmission(d, clock, nil)
+	adm := member.NewAdmission(d, clock, nil)
 	serveOn(t, listen(t, n.Members[n.Member].API), d, adm)
 	return adm
 }
@@ -62,19 +62,19 @@ func listen(t *testing.T, addr string) net.Listener {
 }
 
 // serveOn answers joins with d's certificate.
-func serveOn(t *testing.T, ln net.Listener, d *cluster.Dir, h http.Handler) {
+func serveOn(t *testing.T, ln net.Listener, d *member.Dir, h http.Handler) {
 	t.Helper()
 	mux := http.NewServeMux()
-	mux.Handle(cluster.JoinPath, h)
+	mux.Handle(member.JoinPath, h)
 	srv := &http.Server{Handler: mux, TLSConfig: d.Keys().ServerTLS(), ErrorLog: log.New(io.Discard, "", 0)}
 	go func() { _ = srv.ServeTLS(ln, "", "") }()
 	t.Cleanup(func() { _ = srv.Close() })
 }
 
-func joinOptions(t *testing.T, token string) cluster.JoinOptions {
-	return cluster.JoinOptions{
+func joinOptions(t *testing.T, token string) member.JoinOptions {
+	return member.JoinOptions{
 		Dir: filepath.Join(t.TempDir(), "b"), Token: token, Now: time.Now(),
-		Addresses: cluster.Addresses{Cluster: "127.0.0.2:7701", API: "127.0.0.2:17700"},
+		Addresses: member.Addresses{Cluster: "127.0.0.2:7701", API: "127.0.0.2:17700"},
 	}
 }
 
@@ -84,7 +84,7 @@ func TestJoin(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, err := cluster.Join(t.Context(), joinOptions(t, token))
+	b, err := member.Join(t.Context(), joinOptions(t, token))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,7 +137,7 @@ func shake(t *testing.T, accept, dial *tls.Config) error {
 }
 
 // handshake proves that the two members accept each other, by name.
-func handshake(t *testing.T, a, b *cluster.Dir) {
+func handshake(t *testing.T, a, b *member.Dir) {
 	id := a.Node().ClusterID
 	dial := func(want futago.MemberID) error {
 		return shake(t, a.Keys().PeerTLS(id, ""), b.Keys().PeerTLS(id, want))
@@ -155,7 +155,7 @@ func handshake(t *testing.T, a, b *cluster.Dir) {
 func TestJoin_AnswerLost(t *testing.T) {
 	ln := listen(t, "127.0.0.1:0")
 	a := initA(t, ln.Addr().String())
-	adm := cluster.NewAdmission(a, time.Now, nil)
+	adm := member.NewAdmission(a, time.Now, nil)
 	lost := false
 	serveOn(t, ln, a, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !lost {
@@ -170,13 +170,13 @@ func TestJoin_AnswerLost(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := joinOptions(t, token)
-	if _, err := cluster.Join(t.Context(), o); futago.CodeOf(err) != futago.CodeUnavailable {
+	if _, err := member.Join(t.Context(), o); futago.CodeOf(err) != futago.CodeUnavailable {
 		t.Fatalf("the first try: %v", err)
 	}
-	if cluster.Exists(o.Dir) {
+	if member.Exists(o.Dir) {
 		t.Error("a member is in the directory already")
 	}
-	b, err := cluster.Join(t.Context(), o)
+	b, err := member.Join(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -197,8 +197,8 @@ func TestJoin_Refused(t *testing.T) {
 		}
 		return tok
 	}
-	join := func(o cluster.JoinOptions) error {
-		d, err := cluster.Join(t.Context(), o)
+	join := func(o member.JoinOptions) error {
+		d, err := member.Join(t.Context(), o)
 		if err == nil {
 			_ = d.Close()
 		}
@@ -228,14 +228,14 @@ func TestJoin_Refused(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		mixed := cluster.Redirect(t, tok, theirs)
+		mixed := member.Redirect(t, tok, theirs)
 		if err := join(joinOptions(t, mixed)); err == nil || !strings.Contains(err.Error(), "not the cluster that issued the token") {
 			t.Errorf("joined through another cluster: %v", err)
 		}
 	})
 	t.Run("no such manager", func(t *testing.T) {
 		gone := initA(t, "127.0.0.1:1")
-		tok, err := cluster.NewAdmission(gone, time.Now, nil).Issue(futago.MemberB, time.Hour)
+		tok, err := member.NewAdmission(gone, time.Now, nil).Issue(futago.MemberB, time.Hour)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -250,34 +250,34 @@ func TestJoin_Refused(t *testing.T) {
 	})
 	t.Run("directory in use", func(t *testing.T) {
 		o := joinOptions(t, issue())
-		d, err := cluster.Join(t.Context(), o)
+		d, err := member.Join(t.Context(), o)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer d.Close()
-		if _, err := cluster.Open(o.Dir); futago.CodeOf(err) != futago.CodeConflict {
+		if _, err := member.Open(o.Dir); futago.CodeOf(err) != futago.CodeConflict {
 			t.Errorf("opened a locked directory: %v", err)
 		}
 	})
 }
 
 func TestInit_Refused(t *testing.T) {
-	good := cluster.InitOptions{
-		Dir: filepath.Join(t.TempDir(), "d"), ClusterName: "x", ThirdVote: cluster.ThirdVoteManager, Now: now,
-		Addresses: cluster.Addresses{Cluster: "h:1", API: "h:2"},
+	good := member.InitOptions{
+		Dir: filepath.Join(t.TempDir(), "d"), ClusterName: "x", ThirdVote: member.ThirdVoteManager, Now: now,
+		Addresses: member.Addresses{Cluster: "h:1", API: "h:2"},
 	}
-	for name, change := range map[string]func(*cluster.InitOptions){
-		"no invitation":   func(o *cluster.InitOptions) { o.ThirdVote = cluster.ThirdVoteRegister },
-		"unknown kind":    func(o *cluster.InitOptions) { o.ThirdVote = "coin" },
-		"any address":     func(o *cluster.InitOptions) { o.Addresses.Cluster = "0.0.0.0:7701" },
-		"no port":         func(o *cluster.InitOptions) { o.Addresses.API = "host" },
-		"empty host":      func(o *cluster.InitOptions) { o.Addresses.Cluster = ":7701" },
-		"port to be made": func(o *cluster.InitOptions) { o.Addresses.Cluster = "h:0" },
+	for name, change := range map[string]func(*member.InitOptions){
+		"no invitation":   func(o *member.InitOptions) { o.ThirdVote = member.ThirdVoteRegister },
+		"unknown kind":    func(o *member.InitOptions) { o.ThirdVote = "coin" },
+		"any address":     func(o *member.InitOptions) { o.Addresses.Cluster = "0.0.0.0:7701" },
+		"no port":         func(o *member.InitOptions) { o.Addresses.API = "host" },
+		"empty host":      func(o *member.InitOptions) { o.Addresses.Cluster = ":7701" },
+		"port to be made": func(o *member.InitOptions) { o.Addresses.Cluster = "h:0" },
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := good
 			change(&o)
-			if _, err := cluster.Init(o); futago.CodeOf(err) != futago.CodeInvalid {
+			if _, err := member.Init(o); futago.CodeOf(err) != futago.CodeInvalid {
 				t.Errorf("got %v", err)
 			}
 		})

@@ -1,4 +1,4 @@
-package cluster_test
+package member_test
 
 import (
 	"os"
@@ -24,7 +24,7 @@ func closedA(t *testing.T) string {
 // refused opens a directory that must not open, and wants all words in the error.
 func refused(t *testing.T, dir string, code futago.Code, words ...string) {
 	t.Helper()
-	d, err := cluster.Open(dir)
+	d, err := member.Open(dir)
 	if err == nil {
 		_ = d.Close()
 	}

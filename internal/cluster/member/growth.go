@@ -1,4 +1,4 @@
-package cluster
+package member
 
 import (
 	"cmp"
@@ -72,7 +72,7 @@ func (a *Admission) requireThirdVote() error {
 	}
 	address, err := a.dir.keys.Open(sealed)
 	if err == nil && address == single.Address {
-		return finding.SingleHost.Error(futago.CodeConflict)
+		return clusterfact.SingleHost.Error(futago.CodeConflict)
 	}
 	return err
 }

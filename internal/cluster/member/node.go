@@ -1,10 +1,10 @@
-// Package cluster holds what makes a data directory a member of one cluster:
+// Package member holds what makes a data directory a member of one cluster:
 // its identity, the addresses of the members, the certificates, the key that
 // seals secrets, and the one-time tokens by which further members join.
 //
 // Everything here is a file of the member's own and none of it is replicated,
 // for it must be readable before there is a leader.
-package cluster
+package member
 
 import (
 	"crypto/rand"

@@ -1,4 +1,4 @@
-package cluster
+package member
 
 import "github.com/futago/futago/internal/futago"
 

@@ -1,4 +1,4 @@
-package cluster_test
+package member_test
 
 import (
 	"crypto/tls"
@@ -12,7 +12,7 @@ import (
 )
 
 // join makes a member through adm.
-func join(t *testing.T, adm *cluster.Admission, m futago.MemberID, addr string) *cluster.Dir {
+func join(t *testing.T, adm *member.Admission, m futago.MemberID, addr string) *member.Dir {
 	t.Helper()
 	token, err := adm.Issue(m, time.Hour)
 	if err != nil {
@@ -20,7 +20,7 @@ func join(t *testing.T, adm *cluster.Admission, m futago.MemberID, addr string) 
 	}
 	o := joinOptions(t, token)
 	o.Addresses.Cluster = addr
-	d, err := cluster.Join(t.Context(), o)
+	d, err := member.Join(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +69,7 @@ func TestJoin_Founder(t *testing.T) {
 		t.Errorf("it knows %+v", n.Members)
 	}
 	handshake(t, a, b)
-	if _, err := cluster.NewAdmission(a, time.Now, nil).Issue(futago.MemberB, time.Hour); err != nil {
+	if _, err := member.NewAdmission(a, time.Now, nil).Issue(futago.MemberB, time.Hour); err != nil {
 		t.Errorf("the new a cannot admit others: %v", err)
 	}
 }
@@ -130,7 +130,7 @@ func TestDir_ConcurrentUse(t *testing.T) {
 	var wg sync.WaitGroup
 	for i := range 8 {
 		wg.Go(func() {
-			if _, err := d.AddMember(futago.MemberB, cluster.Addresses{Cluster: "h:1", API: "h:2", Joins: uint64(i + 1)}); err != nil {
+			if _, err := d.AddMember(futago.MemberB, member.Addresses{Cluster: "h:1", API: "h:2", Joins: uint64(i + 1)}); err != nil {
 				t.Error(err)
 			}
 			_ = len(d.Node().Members)

@@ -1,4 +1,4 @@
-package cluster_test
+package member_test
 
 import (
 	"crypto/tls"
@@ -15,7 +15,7 @@ func TestShareSessions(t *testing.T) {
 	d := initA(t, "127.0.0.1:7700")
 	ca := agentCA(t, d)
 	today := time.Now()
-	server := func(k *cluster.Keys, at time.Time) *tls.Config {
+	server := func(k *member.Keys, at time.Time) *tls.Config {
 		c := k.ServerTLS()
 		c.ClientAuth, c.ClientCAs = tls.RequestClientCert, ca.Pool()
 		k.ShareSessions(c, func() time.Time { return at })

@@ -1,7 +1,7 @@
-// Package diag makes the archive that explains a cluster to its operator and to
+// Package supportbundle makes the archive that explains a cluster to its operator and to
 // those who help him: text files about each host, in a compressed tar archive of
 // bounded size. Whoever adds a source keeps secrets out of it.
-package diag
+package supportbundle
 
 import (
 	"archive/tar"

@@ -1,4 +1,4 @@
-package diag_test
+package supportbundle_test
 
 import (
 	"archive/tar"
@@ -42,19 +42,19 @@ func unpack(t *testing.T, archive []byte) map[string]string {
 func TestArchive(t *testing.T) {
 	at := time.Date(2026, 11, 22, 3, 0, 0, 0, time.UTC)
 	var other, b bytes.Buffer
-	o := diag.New(&other, at)
-	err := o.Add("", diag.Text("x", "of the other"), diag.Text("../../y", "from outside"))
+	o := supportbundle.New(&other, at)
+	err := o.Add("", supportbundle.Text("x", "of the other"), supportbundle.Text("../../y", "from outside"))
 	if err := errors.Join(err, o.Close()); err != nil {
 		t.Fatal(err)
 	}
 	endless := strings.Repeat("much ", 100_000)
-	a := diag.New(&b, at)
+	a := supportbundle.New(&b, at)
 	err = errors.Join(
-		a.Add("", diag.Text("one", "1")),
-		a.Add("a", diag.Source{Name: "part", Write: func(w io.Writer) error {
+		a.Add("", supportbundle.Text("one", "1")),
+		a.Add("a", supportbundle.Source{Name: "part", Write: func(w io.Writer) error {
 			_, err := io.WriteString(w, "begun")
 			return errors.Join(err, errors.New("sick"))
-		}}, diag.Source{Name: "endless", Write: func(w io.Writer) error {
+		}}, supportbundle.Source{Name: "endless", Write: func(w io.Writer) error {
 			for {
 				if _, err := io.WriteString(w, endless); err != nil {
 					return err
@@ -92,8 +92,8 @@ func TestHost(t *testing.T) {
 		t.Fatal(err)
 	}
 	var b bytes.Buffer
-	a := diag.New(&b, time.Now())
-	if err := errors.Join(a.Add("", diag.Host(dir)...), a.Close()); err != nil {
+	a := supportbundle.New(&b, time.Now())
+	if err := errors.Join(a.Add("", supportbundle.Host(dir)...), a.Close()); err != nil {
 		t.Fatal(err)
 	}
 	got := unpack(t, b.Bytes())

@@ -39,7 +39,7 @@ func BenchmarkHold(b *testing.B) {
 	a := s.mustOpen("a", Options{})
 	a.mustTake(b, time.Minute)
 	for b.Loop() {
-		a.Hold(control.Now().After(time.Minute))
+		a.Hold(controllerlink.Now().After(time.Minute))
 	}
 }
 
@@ -51,7 +51,7 @@ func BenchmarkGate(b *testing.B) {
 	b.Run("renew", func(b *testing.B) {
 		for b.Loop() {
 			g.kernel.Lock()
-			err := g.tell(control.Now().After(time.Minute))
+			err := g.tell(controllerlink.Now().After(time.Minute))
 			g.kernel.Unlock()
 			if err != nil {
 				b.Fatal(err)

@@ -20,7 +20,7 @@ const slack = 20 * time.Millisecond
 // each way to ask.
 type answers struct {
 	mu   sync.Mutex
-	last map[string]control.Instant
+	last map[string]controllerlink.Instant
 	stop context.CancelFunc
 	wg   sync.WaitGroup
 }
@@ -32,7 +32,7 @@ type answers struct {
 func (s site) sample() *answers {
 	s.t.Helper()
 	ctx, stop := context.WithCancel(s.t.Context())
-	a := &answers{last: map[string]control.Instant{}, stop: stop}
+	a := &answers{last: map[string]controllerlink.Instant{}, stop: stop}
 	ways := map[string]func() bool{}
 	for _, p := range floating {
 		c, err := s.dial("c", p.Addr(), 10*time.Second)
@@ -60,7 +60,7 @@ func (s site) sample() *answers {
 	for way, ask := range ways {
 		a.wg.Go(func() {
 			for ctx.Err() == nil {
-				now := control.Now()
+				now := controllerlink.Now()
 				if ask() {
 					a.mu.Lock()
 					a.last[way] = now
@@ -85,7 +85,7 @@ func (a *answers) end() {
 }
 
 // silentAfter fails the test for each way that was answered after a moment.
-func (a *answers) silentAfter(t *testing.T, moment control.Instant) {
+func (a *answers) silentAfter(t *testing.T, moment controllerlink.Instant) {
 	t.Helper()
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -109,11 +109,11 @@ func TestHolderGone(t *testing.T) {
 			p := startHolder(t, s.Host("a"))
 			seen := s.sample()
 			time.Sleep(lease) // it must be the renewals that keep it
-			before := control.Now()
+			before := controllerlink.Now()
 			if err := end(p); err != nil {
 				t.Fatal(err)
 			}
-			deadline := control.Now().After(lease)
+			deadline := controllerlink.Now().After(lease)
 			time.Sleep(2 * lease)
 			seen.silentAfter(t, deadline)
 			seen.mu.Lock()

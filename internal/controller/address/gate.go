@@ -40,7 +40,7 @@ var errShut = futago.Errorf(futago.CodeUnavailable, "the floating addresses were
 // gate lets the kernel answer for the floating addresses up to a deadline.
 type gate struct {
 	log *slog.Logger
-	now func() control.Instant
+	now func() controllerlink.Instant
 	// wake tells run that there is a later deadline.
 	wake chan struct{}
 
@@ -54,15 +54,15 @@ type gate struct {
 
 	mu     sync.Mutex // guards what is below and never waits for the kernel
 	opened bool
-	shuts  uint64          // how often shut was called
-	until  control.Instant // the deadline that was asked for
-	told   control.Instant // the one that the kernel was told
-	due    control.Instant // when to tell it a later one
-	err    error           // of the last change
+	shuts  uint64                 // how often shut was called
+	until  controllerlink.Instant // the deadline that was asked for
+	told   controllerlink.Instant // the one that the kernel was told
+	due    controllerlink.Instant // when to tell it a later one
+	err    error                  // of the last change
 }
 
 // newGate installs the gate, shut. It replaces one that a dead process left.
-func newGate(table string, addrs []netip.Addr, now func() control.Instant, log *slog.Logger) (*gate, error) {
+func newGate(table string, addrs []netip.Addr, now func() controllerlink.Instant, log *slog.Logger) (*gate, error) {
 	g := &gate{log: log, now: now, wake: make(chan struct{}, 1), rules: newRulesets(table, addrs), patience: defaultPatience}
 	var err error
 	g.conn, err = nftables.New(nftables.AsLasting(), nftables.WithSockOptions(func(c *netlink.Conn) error {
@@ -99,7 +99,7 @@ func (g *gate) order() uint64 {
 }
 
 // open lets the kernel answer until the deadline, unless the gate was shut since order.
-func (g *gate) open(until control.Instant, order uint64) error {
+func (g *gate) open(until controllerlink.Instant, order uint64) error {
 	g.kernel.Lock()
 	defer g.kernel.Unlock()
 	g.mu.Lock()
@@ -122,7 +122,7 @@ func (g *gate) open(until control.Instant, order uint64) error {
 }
 
 // extend moves the deadline of an open gate on. It does not wait for the kernel.
-func (g *gate) extend(until control.Instant) {
+func (g *gate) extend(until controllerlink.Instant) {
 	g.mu.Lock()
 	later := g.opened && until > g.until
 	if later {
@@ -214,7 +214,7 @@ func (g *gate) renewal() time.Duration {
 
 // tell gives the kernel the time that is left, and makes sure that it counts from
 // the right moment: this process may be held up at any point. g.kernel is held.
-func (g *gate) tell(until control.Instant) error {
+func (g *gate) tell(until controllerlink.Instant) error {
 	for spare := margin; ; spare *= 2 {
 		start := g.now()
 		left := until.Sub(start) - spare

@@ -23,17 +23,17 @@ func TestGate_HeldUp(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := newSite(t)
 			var calls, heldUpAt, lost atomic.Int64 // the clock jumps at that call
-			now := func() control.Instant {
+			now := func() controllerlink.Instant {
 				if calls.Add(1) == heldUpAt.Load() {
 					lost.Store(int64(pause))
 				}
-				return control.Now().After(time.Duration(lost.Load()))
+				return controllerlink.Now().After(time.Duration(lost.Load()))
 			}
 			a := s.mustOpen("a", Options{Now: now})
 			g := a.gate
 			for call := range int64(4) {
 				lost.Store(0)
-				until := control.Now().After(right)
+				until := controllerlink.Now().After(right)
 				heldUpAt.Store(calls.Load() + 1 + call)
 				err := g.open(until, g.order())
 				if lost.Load() == 0 {
@@ -101,7 +101,7 @@ func TestHold_FewChanges(t *testing.T) {
 	first := s.generation("a")
 	calls := 0
 	for end := time.Now().Add(2 * lease); time.Now().Before(end); calls++ {
-		a.Hold(control.Now().After(lease))
+		a.Hold(controllerlink.Now().After(lease))
 		time.Sleep(100 * time.Microsecond)
 	}
 	if changes := s.generation("a") - first; changes < 1 || changes > 60 {

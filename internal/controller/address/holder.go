@@ -35,8 +35,8 @@ type Options struct {
 	// Default [DefaultProbeTime].
 	ProbeTime time.Duration
 	Logger    *slog.Logger
-	// Now is the clock of the deadlines; default [control.Now].
-	Now func() control.Instant
+	// Now is the clock of the deadlines; default [controllerlink.Now].
+	Now func() controllerlink.Instant
 	// Changed, when set, hears of an address to which something happened that
 	// this host did not do: it was deleted, its interface went down or up or got
 	// another name, another host claims it or has stopped to. Calls come one after
@@ -86,7 +86,7 @@ func Open(ctx context.Context, o Options) (_ *Holder, err error) {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	if o.Now == nil {
-		o.Now = control.Now
+		o.Now = controllerlink.Now
 	}
 	h := &Holder{o: o, log: o.Logger.With("component", "address"), moved: make(chan struct{}, 1), claims: make(chan claim)}
 	var addrs []netip.Addr
@@ -157,7 +157,7 @@ func (h *Holder) prepare() error {
 // does keeps it, and is named with its hardware address in the error, of
 // CodeConflict. The other addresses are taken all the same, so an error does not
 // mean that this host has none: see Status. Take may be repeated at any time.
-func (h *Holder) Take(ctx context.Context, until func() control.Instant) error {
+func (h *Holder) Take(ctx context.Context, until func() controllerlink.Instant) error {
 	order := h.gate.order()
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -255,7 +255,7 @@ func (h *Holder) probe(host host, places []*place) {
 // Hold lets this host answer for the addresses until a later deadline. It costs
 // next to nothing, does not wait, and has no effect unless the addresses were
 // taken. If the deadline before has passed, the host answers again.
-func (h *Holder) Hold(until control.Instant) { h.gate.extend(until) }
+func (h *Holder) Hold(until controllerlink.Instant) { h.gate.extend(until) }
 
 // Silence makes the kernel stop to answer for the addresses, at once, and ends a
 // Take that is under way. The addresses stay on the interface until Release.

@@ -165,12 +165,12 @@ func TestRelease_Repeated(t *testing.T) {
 			t.Errorf("after a Release: %+v", st)
 		}
 	}
-	a.Hold(control.Now().After(time.Minute))
+	a.Hold(controllerlink.Now().After(time.Minute))
 	if a.gate.answers() {
 		t.Error("Hold opens a gate that was shut")
 	}
 	a.mustTake(t, time.Second)
-	if a.gate.until > control.Now().After(time.Second) {
+	if a.gate.until > controllerlink.Now().After(time.Second) {
 		t.Error("a Hold from before the Take counts")
 	}
 }
@@ -435,7 +435,7 @@ func TestHold_FlushedRuleset(t *testing.T) {
 		t.Fatal(out, err)
 	}
 	until(t, "the gate is back", func() bool {
-		a.Hold(control.Now().After(lease))
+		a.Hold(controllerlink.Now().After(lease))
 		out, err := a.host.Run(t.Context(), lab.Proc{Path: "nft", Args: []string{"list", "ruleset"}})
 		return err == nil && strings.Count(out, DefaultTable) == 2
 	})

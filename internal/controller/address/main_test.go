@@ -52,7 +52,7 @@ func hold() error {
 		return err
 	}
 	for { // a machine that is busy enough takes longer than a lease
-		err := h.Take(context.Background(), func() control.Instant { return control.Now().After(lease) })
+		err := h.Take(context.Background(), func() controllerlink.Instant { return controllerlink.Now().After(lease) })
 		if err == nil {
 			break
 		}
@@ -61,8 +61,8 @@ func hold() error {
 		}
 	}
 	fmt.Fprintln(os.Stdout, "taken")
-	for last := control.Now(); ; time.Sleep(10 * time.Millisecond) {
-		now := control.Now()
+	for last := controllerlink.Now(); ; time.Sleep(10 * time.Millisecond) {
+		now := controllerlink.Now()
 		if now.Sub(last) > time.Second {
 			select {} // it was frozen, and somebody else leads by now
 		}
@@ -135,7 +135,9 @@ type holderOn struct {
 }
 
 func (h *holderOn) take(ctx context.Context, d time.Duration) error {
-	return h.host.Do(func() error { return h.Take(ctx, func() control.Instant { return control.Now().After(d) }) })
+	return h.host.Do(func() error {
+		return h.Take(ctx, func() controllerlink.Instant { return controllerlink.Now().After(d) })
+	})
 }
 
 func (h *holderOn) mustTake(t testing.TB, d time.Duration) {

@@ -22,7 +22,7 @@ func TestGate_AcceptsLateAcknowledgements(t *testing.T) {
 	if err := late(func() error { return g.install(0) }); err != nil {
 		t.Errorf("install: %v", err)
 	}
-	err := late(func() error { return g.tell(control.Now().After(right)) })
+	err := late(func() error { return g.tell(controllerlink.Now().After(right)) })
 	if left := s.kernelLeft(a); err != nil || left <= 0 || left > right {
 		t.Errorf("the gate is open for %s: %v", left, err)
 	}

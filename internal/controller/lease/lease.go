@@ -41,17 +41,17 @@ type Holder struct {
 	// Off is for tests alone.
 	Off Switches
 
-	pulse   control.Pulse
+	pulse   controllerlink.Pulse
 	gave    uint64 // this host gave way for this term and all before
 	granted uint64 // the other host gave way for this term of ours
 	held    uint64 // the term for which this host took the addresses
 }
 
 // Pulse takes in what the manager says about its leadership.
-func (h *Holder) Pulse(p control.Pulse) { h.pulse = p }
+func (h *Holder) Pulse(p controllerlink.Pulse) { h.pulse = p }
 
 // Died says that the manager process is gone, and its leadership with it.
-func (h *Holder) Died() { h.pulse = control.Pulse{} }
+func (h *Holder) Died() { h.pulse = controllerlink.Pulse{} }
 
 // Term is the term that this host's manager has won and still leads, 0 for none.
 func (h *Holder) Term() uint64 {
@@ -80,7 +80,7 @@ func (h *Holder) Granted(term uint64) { h.granted = max(h.granted, term) }
 
 // From is the first moment at which this host may take the addresses for the present
 // leadership, 0 while its manager does not act as leader.
-func (h *Holder) From() control.Instant {
+func (h *Holder) From() controllerlink.Instant {
 	p := h.pulse
 	switch {
 	case !p.Acting || h.Term() == 0:
@@ -95,13 +95,13 @@ func (h *Holder) From() control.Instant {
 // Until is the moment at which this host must have stopped answering, unless newer
 // proofs come; 0 when it must not answer now. Addresses that are held from an earlier
 // leadership are no right to have them in this one: another host may have led between.
-func (h *Holder) Until(now control.Instant) control.Instant {
+func (h *Holder) Until(now controllerlink.Instant) controllerlink.Instant {
 	from, p := h.From(), h.pulse
 	if from == 0 || now < from {
 		return 0
 	}
 	h.held = p.Term
-	var until control.Instant
+	var until controllerlink.Instant
 	if p.ByPeer != 0 {
 		until = p.ByPeer.After(h.Length)
 	}

@@ -13,7 +13,7 @@ import (
 // managers and whole hosts stand still at any moment.
 type world struct {
 	rnd   *rand.Rand
-	now   control.Instant
+	now   controllerlink.Instant
 	voted uint64 // the highest term in which the third vote took part
 	solo  *host  // the only one that the third vote would vote for
 	cut   bool   // the managers do not hear each other
@@ -26,16 +26,16 @@ type host struct {
 	Holder
 	term    uint64 // of its Raft member
 	leads   bool
-	proof   control.Pulse // as the manager knows it
-	until   control.Instant
+	proof   controllerlink.Pulse // as the manager knows it
+	until   controllerlink.Instant
 	claimed bool // a claim of its term is under way or answered
 	flights []flight
 }
 
 // flight is a message under way. asked is when it began, and at when it arrives.
 type flight struct {
-	asked, at control.Instant
-	then      func(asked control.Instant)
+	asked, at controllerlink.Instant
+	then      func(asked controllerlink.Instant)
 }
 
 const length = 100 * time.Nanosecond // a tick is a nanosecond
@@ -49,13 +49,13 @@ func newWorld(seed uint64, without string) *world {
 	return w
 }
 
-func (w *world) send(h *host, then func(control.Instant)) {
+func (w *world) send(h *host, then func(controllerlink.Instant)) {
 	if w.rnd.IntN(10) == 0 || len(h.flights) > 8 {
 		return // lost
 	}
-	d := control.Instant(w.rnd.IntN(4))
+	d := controllerlink.Instant(w.rnd.IntN(4))
 	if w.rnd.IntN(5) == 0 {
-		d = control.Instant(w.rnd.IntN(60))
+		d = controllerlink.Instant(w.rnd.IntN(60))
 	}
 	h.flights = append(h.flights, flight{w.now, w.now + d, then})
 }
@@ -109,7 +109,7 @@ func (w *world) elect(h, other *host) {
 	switch {
 	case !w.cut && w.rnd.IntN(3) == 0 && other.term < term: // the other one votes, and steps down
 		other.term, other.leads = term, false
-		other.proof = control.Pulse{Heard: other.proof.Heard}
+		other.proof = controllerlink.Pulse{Heard: other.proof.Heard}
 		if w.solo == other {
 			w.solo = nil
 		}
@@ -120,14 +120,14 @@ func (w *world) elect(h, other *host) {
 		return
 	}
 	h.term, h.leads, h.claimed = term, true, false
-	h.proof = control.Pulse{Term: term, Acting: true, Elected: w.now, Heard: h.proof.Heard}
+	h.proof = controllerlink.Pulse{Term: term, Acting: true, Elected: w.now, Heard: h.proof.Heard}
 }
 
 // ask asks for proofs of h's leadership.
 func (w *world) ask(h, other *host) {
 	term := h.term
-	note := func(at *control.Instant, asked control.Instant) func(control.Instant) {
-		return func(control.Instant) {
+	note := func(at *controllerlink.Instant, asked controllerlink.Instant) func(controllerlink.Instant) {
+		return func(controllerlink.Instant) {
 			if h.leads && h.term == term {
 				if w.without == "asked" {
 					asked = w.now
@@ -145,7 +145,7 @@ func (w *world) ask(h, other *host) {
 	}
 	if w.rnd.IntN(2) == 0 {
 		asked := w.now
-		w.send(h, func(control.Instant) {
+		w.send(h, func(controllerlink.Instant) {
 			if w.solo == nil && w.voted <= term && w.rnd.IntN(30) == 0 {
 				w.voted, w.solo = term, h
 			}
@@ -157,7 +157,7 @@ func (w *world) ask(h, other *host) {
 		return
 	}
 	asked := w.now
-	w.send(h, func(control.Instant) {
+	w.send(h, func(controllerlink.Instant) {
 		if w.cut || other.term > term {
 			return
 		}
@@ -173,14 +173,14 @@ func (w *world) ask(h, other *host) {
 func (w *world) renew(h, other *host) {
 	if term := h.Term(); term != 0 && !h.claimed {
 		h.claimed = true
-		w.send(h, func(control.Instant) {
+		w.send(h, func(controllerlink.Instant) {
 			if w.cut || !other.GiveWay(term) {
 				return
 			}
 			if w.without != "closed" {
 				other.until = 0
 			}
-			w.send(h, func(control.Instant) { h.Granted(term) })
+			w.send(h, func(controllerlink.Instant) { h.Granted(term) })
 		})
 	}
 	if h.held != h.pulse.Term && h.granted != h.pulse.Term {

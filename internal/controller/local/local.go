@@ -38,7 +38,7 @@ const (
 )
 
 // Status asks the controller of a data directory for the status of its host.
-func Status(ctx context.Context, dir string) (a control.Answer, err error) {
+func Status(ctx context.Context, dir string) (a controllerlink.Answer, err error) {
 	return a, request(ctx, localPatience, dir, http.MethodGet, StatusPath, nil, &a)
 }
 
@@ -57,7 +57,7 @@ func Rest(ctx context.Context, dir string) error {
 
 // Report brings an event of this host into the history, as soon as there is a manager. Its
 // time is that of the call.
-func Report(ctx context.Context, dir string, r control.Report) error {
+func Report(ctx context.Context, dir string, r controllerlink.Report) error {
 	return request(ctx, localPatience, dir, http.MethodPost, ReportPath, r, nil)
 }
 

@@ -55,7 +55,7 @@ func (n Notifier) Ready() error { return n.send("READY=1") }
 
 // Reloading says that the service reads its configuration again.
 func (n Notifier) Reloading() error {
-	return n.send("RELOADING=1", fmt.Sprintf("MONOTONIC_USEC=%d", control.Now()/1000))
+	return n.send("RELOADING=1", fmt.Sprintf("MONOTONIC_USEC=%d", controllerlink.Now()/1000))
 }
 
 // Stopping says that the service has begun to stop.

@@ -93,12 +93,12 @@ func TestNotifier(t *testing.T) {
 					t.Errorf("%q, %v, not %q", got, c.err, c.want)
 				}
 			}
-			before := control.Now()
+			before := controllerlink.Now()
 			if err := n.Reloading(); err != nil {
 				t.Error(err)
 			}
 			usec, ok := strings.CutPrefix(m.receive(), "RELOADING=1\nMONOTONIC_USEC=")
-			if v, err := strconv.ParseInt(usec, 10, 64); !ok || err != nil || v < int64(before)/1000 || v > int64(control.Now())/1000 {
+			if v, err := strconv.ParseInt(usec, 10, 64); !ok || err != nil || v < int64(before)/1000 || v > int64(controllerlink.Now())/1000 {
 				t.Errorf("reloading at %q", usec)
 			}
 		})

@@ -18,7 +18,7 @@ import (
 type State struct {
 	Member futago.MemberID `json:"member"`
 	// Term, Leader, Acting and Fit are as its manager said last, see
-	// [control.Pulse]; zero without a manager.
+	// [controllerlink.Pulse]; zero without a manager.
 	Term   uint64          `json:"term"`
 	Leader futago.MemberID `json:"leader,omitempty"`
 	Acting bool            `json:"acting"`

@@ -19,8 +19,8 @@ type Backoff struct {
 	Failures int
 	Window   time.Duration
 
-	bad  int               // runs in a row
-	ends []control.Instant // the last ones, Failures at the most
+	bad  int                      // runs in a row
+	ends []controllerlink.Instant // the last ones, Failures at the most
 }
 
 // DefaultBackoff outlasts what mends itself within some five minutes.
@@ -33,7 +33,7 @@ func DefaultBackoff() Backoff {
 
 // Ended takes note of a run that ended, and returns how long to wait before the
 // next one. An error is the reason to give up.
-func (b *Backoff) Ended(started, ended control.Instant) (pause time.Duration, err error) {
+func (b *Backoff) Ended(started, ended controllerlink.Instant) (pause time.Duration, err error) {
 	if b.Failures > 0 {
 		b.ends = append(b.ends, ended)
 		b.ends = b.ends[max(0, len(b.ends)-b.Failures):]

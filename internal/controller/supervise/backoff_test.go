@@ -14,7 +14,7 @@ import (
 
 func TestBackoff(t *testing.T) {
 	b := supervise.Backoff{First: time.Second, Max: 5 * time.Second, Good: time.Minute, Failures: 9, Window: 10 * time.Minute}
-	now := control.Instant(time.Hour)
+	now := controllerlink.Instant(time.Hour)
 	run := func(d time.Duration) (time.Duration, error) {
 		started := now
 		now = now.After(d)
@@ -53,8 +53,8 @@ func TestBackoff_Rules(t *testing.T) {
 			First: seconds(t, "first", 10), Max: seconds(t, "max", 100), Good: seconds(t, "good", 100),
 			Failures: rapid.IntRange(0, 5).Draw(t, "failures"), Window: seconds(t, "window", 500),
 		}
-		now := control.Instant(time.Hour)
-		var ends []control.Instant
+		now := controllerlink.Instant(time.Hour)
+		var ends []controllerlink.Instant
 		last, bad := time.Duration(0), 0
 		for range rapid.IntRange(1, 100).Draw(t, "runs") {
 			started := now
@@ -93,7 +93,7 @@ func TestBackoff_Rules(t *testing.T) {
 // The default must try long enough for what mends itself, and not for ever.
 func TestDefaultBackoff(t *testing.T) {
 	b := supervise.DefaultBackoff()
-	begin := control.Instant(time.Hour)
+	begin := controllerlink.Instant(time.Hour)
 	now := begin
 	for range 1000 {
 		pause, err := b.Ended(now, now.After(50*time.Millisecond))

@@ -32,14 +32,14 @@ func BenchmarkDeath(b *testing.B) {
 				for !strings.Contains(out.String(), "ready") {
 					time.Sleep(time.Millisecond)
 				}
-				begin := control.Now()
+				begin := controllerlink.Now()
 				if err := kill(p); err != nil {
 					b.Fatal(err)
 				}
 				<-p.Gone()
-				gone = append(gone, control.Now().Sub(begin))
+				gone = append(gone, controllerlink.Now().Sub(begin))
 				<-p.Done()
-				done = append(done, control.Now().Sub(begin))
+				done = append(done, controllerlink.Now().Sub(begin))
 			}
 			slices.Sort(gone)
 			slices.Sort(done)

@@ -13,7 +13,7 @@ import (
 // Exit is how a process ended.
 type Exit struct {
 	// At is when no code of the process could run any more, see [Process.Gone].
-	At control.Instant
+	At controllerlink.Instant
 	// Status is the exit status, -1 when a signal ended the process or it is not known.
 	Status int
 	// Signal that ended it, 0 when none did.

@@ -93,11 +93,11 @@ func play(name string, args []string) int {
 		fmt.Fprintf(os.NewFile(4, "out"), "got %s", b)
 		return 0
 	case "link":
-		link, err := control.Inherited()
+		link, err := controllerlink.Inherited()
 		if err != nil || link == nil {
 			return fail(fmt.Errorf("link %v, %w", link, err))
 		}
-		if err := link.Send(control.Message{Pulse: &control.Pulse{Term: 7}}); err != nil {
+		if err := link.Send(controllerlink.Message{Pulse: &controllerlink.Pulse{Term: 7}}); err != nil {
 			return fail(err)
 		}
 		return 0

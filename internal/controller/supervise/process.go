@@ -164,7 +164,7 @@ func (p *Process) wait(cmd *exec.Cmd) {
 			break
 		}
 	}
-	at := control.Now()
+	at := controllerlink.Now()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	_ = p.killAll() // an ended process is no error
@@ -178,7 +178,7 @@ func (p *Process) wait(cmd *exec.Cmd) {
 }
 
 // end records how the process ended, and that it has. With mu held.
-func (p *Process) end(at control.Instant, e Exit) {
+func (p *Process) end(at controllerlink.Instant, e Exit) {
 	if p.exit.At != 0 { // gone already, now more is known
 		e.At = p.exit.At
 		p.exit = e
@@ -304,7 +304,7 @@ func (p *Process) watchThreads() {
 // goneWith records the end of a process that cannot run any more, but is not
 // reaped yet. The status is 0 when it is not known.
 func (p *Process) goneWith(status syscall.WaitStatus) {
-	at := control.Now()
+	at := controllerlink.Now()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {

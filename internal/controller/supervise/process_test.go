@@ -116,7 +116,7 @@ func TestExit(t *testing.T) {
 		"success": {role("delegated"), `exited with status 0: cgroup ""`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			before := control.Now()
+			before := controllerlink.Now()
 			p, _ := start(t, c.o)
 			wait(t, "gone", p.Gone())
 			wait(t, "done", p.Done())
@@ -124,7 +124,7 @@ func TestExit(t *testing.T) {
 			if e.String() != c.want {
 				t.Errorf("it %q, not %q", e, c.want)
 			}
-			if e.At < before || e.At > control.Now() {
+			if e.At < before || e.At > controllerlink.Now() {
 				t.Errorf("it ended at %d", e.At)
 			}
 		})
@@ -200,14 +200,14 @@ func TestStart_Files(t *testing.T) {
 }
 
 func TestStart_ControlLink(t *testing.T) {
-	link, theirs, err := control.Pair()
+	link, theirs, err := controllerlink.Pair()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer link.Close()
 	o := role("link")
 	o.Files = []*os.File{theirs}
-	o.Env = append(o.Env, control.Variable+"=3")
+	o.Env = append(o.Env, controllerlink.Variable+"=3")
 	_, out := start(t, o)
 	theirs.Close() // or the process's end would not be that of the link
 	if m, err := link.Receive(); err != nil || m.Pulse == nil || m.Pulse.Term != 7 {

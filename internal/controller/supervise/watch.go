@@ -20,8 +20,8 @@ import (
 type Watch struct {
 	limit, interval time.Duration
 
-	last   control.Instant // sign of life; 0 before the first
-	looked control.Instant // up to here the silence is counted
+	last   controllerlink.Instant // sign of life; 0 before the first
+	looked controllerlink.Instant // up to here the silence is counted
 	silent time.Duration
 }
 
@@ -36,7 +36,7 @@ func (w *Watch) SetLimit(limit time.Duration) { w.limit = limit }
 
 // Alive takes a sign of life that came in at that time. The first one begins the
 // watch, so call it at the start of a process to have its start judged too.
-func (w *Watch) Alive(at control.Instant) {
+func (w *Watch) Alive(at controllerlink.Instant) {
 	w.last = max(w.last, at)
 	w.looked = max(w.looked, at)
 	w.silent = 0
@@ -44,7 +44,7 @@ func (w *Watch) Alive(at control.Instant) {
 
 // Hung is the regular look. It returns whether the process hangs, and since when:
 // its last sign of life.
-func (w *Watch) Hung(now control.Instant) (since control.Instant, hung bool) {
+func (w *Watch) Hung(now controllerlink.Instant) (since controllerlink.Instant, hung bool) {
 	if w.last == 0 {
 		return 0, false
 	}

@@ -18,19 +18,19 @@ const (
 
 // clock is a synthetic one, in a world of a watcher and a process.
 type clock struct {
-	now control.Instant
+	now controllerlink.Instant
 	w   *supervise.Watch
 }
 
 func newClock() *clock {
-	return &clock{now: control.Instant(time.Hour), w: supervise.NewWatch(limit, interval)}
+	return &clock{now: controllerlink.Instant(time.Hour), w: supervise.NewWatch(limit, interval)}
 }
 
 // run lets time go on, with a look at each interval. alive: the process pulses.
-func (c *clock) run(d time.Duration, alive bool) (since control.Instant, hung bool) {
+func (c *clock) run(d time.Duration, alive bool) (since controllerlink.Instant, hung bool) {
 	for end := c.now.After(d); c.now < end; {
 		c.now = c.now.After(interval)
-		if alive && c.now%control.Instant(pulse) == 0 {
+		if alive && c.now%controllerlink.Instant(pulse) == 0 {
 			c.w.Alive(c.now)
 		}
 		if since, hung = c.w.Hung(c.now); hung {
@@ -83,7 +83,7 @@ func TestWatch_BothStopped(t *testing.T) {
 // An overloaded host: each look is late. A process that hangs is found all the same.
 func TestWatch_EachLookLate(t *testing.T) {
 	w := supervise.NewWatch(limit, interval)
-	now := control.Instant(time.Hour)
+	now := controllerlink.Instant(time.Hour)
 	w.Alive(now)
 	for looks := 1; looks < 100; looks++ {
 		now = now.After(10 * limit)
@@ -102,7 +102,7 @@ func TestWatch_EachLookLate(t *testing.T) {
 func TestWatch_Rules(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := supervise.NewWatch(limit, interval)
-		now := control.Instant(time.Hour)
+		now := controllerlink.Instant(time.Hour)
 		last, looks, onTime := now, 0, time.Duration(0)
 		w.Alive(now)
 		for range rapid.IntRange(1, 200).Draw(t, "steps") {

@@ -148,7 +148,7 @@ func (v *server) isKnown(n int) {
 func (v *server) take() {
 	v.t.Helper()
 	v.must(func() error {
-		return v.holder.Take(v.t.Context(), func() control.Instant { return control.Now().After(time.Minute) })
+		return v.holder.Take(v.t.Context(), func() controllerlink.Instant { return controllerlink.Now().After(time.Minute) })
 	})
 	v.holds.Store(true)
 }

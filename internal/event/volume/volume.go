@@ -44,7 +44,7 @@ type LargestSenders struct {
 }
 
 // Fill ranks the counts of the period's origins.
-func (p *SenderPeriod) Fill(q Query, counts map[futago.Origin]uint64, nodes *repository.Index) {
+func (p *SenderPeriod) Fill(q Query, counts map[futago.Origin]uint64, nodes *node.Index) {
 	p.Senders = []EventSender{}
 	for origin, n := range counts {
 		s := EventSender{Host: cmp.Or(origin.Host, string(origin.Facility)), Nodes: nodes.Origin(origin), Events: n}

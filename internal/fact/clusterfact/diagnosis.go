@@ -1,4 +1,4 @@
-package finding
+package clusterfact
 
 import (
 	"github.com/futago/futago/internal/fact"

@@ -1,6 +1,6 @@
-// Package finding declares what a manager reports about the cluster: the findings and the advice
+// Package clusterfact declares what a manager reports about the cluster: the findings and the advice
 // of its status, and the errors that other programs act on.
-package finding
+package clusterfact
 
 import (
 	"github.com/futago/futago/internal/fact"

@@ -185,7 +185,7 @@ func TestManagersMessagesAreTranslated(t *testing.T) {
 		f := strings.Fields(line)
 		eachText(t, f[0], func(name string, _ []byte) bool { return len(f) == 1 || slices.Contains(f[1:], name) }, check)
 	}
-	advises := func(_ string, code []byte) bool { return bytes.Contains(code, []byte("finding.AdviseText(")) }
+	advises := func(_ string, code []byte) bool { return bytes.Contains(code, []byte("clusterfact.AdviseText(")) }
 	for _, pattern := range []string{"internal/manager/*.go", "internal/manager/*/*.go", "internal/*/server/*/*.go"} {
 		eachText(t, pattern, advises, check)
 	}

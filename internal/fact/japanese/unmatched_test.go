@@ -12,7 +12,7 @@ import (
 // These sentences are joined from fragments, so the check of the sources cannot find their clauses.
 func TestUnmatchedAgentIsExplainedInJapanese(t *testing.T) {
 	address := func(text string) []netip.Addr { return []netip.Addr{netip.MustParseAddr(text)} }
-	index := repository.New([]futago.Node{
+	index := node.New([]futago.Node{
 		{ID: "n1", HostNames: []string{"h1"}, Addresses: address("192.0.2.1")},
 		{ID: "n2", HostNames: []string{"h2"}},
 	}, nil)

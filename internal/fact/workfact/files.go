@@ -1,4 +1,4 @@
-package owed
+package workfact
 
 // Why the session of an arrival has not started.
 var (

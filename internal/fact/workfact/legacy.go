@@ -1,4 +1,4 @@
-package owed
+package workfact
 
 // The advice of 0.5.0, which stored alerts and older managers still give.
 var (

@@ -1,4 +1,4 @@
-package owed
+package workfact
 
 // What a lost history leaves of the work.
 var (

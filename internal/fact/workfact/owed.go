@@ -1,6 +1,6 @@
-// Package owed declares the facts about pieces of work: what is left of them, and why an
+// Package workfact declares the facts about pieces of work: what is left of them, and why an
 // operation on one is refused.
-package owed
+package workfact
 
 import "github.com/futago/futago/internal/fact"
 

@@ -1,4 +1,4 @@
-package owed
+package workfact
 
 // The advice of an alert.
 var (

@@ -56,7 +56,7 @@ type Keeper struct {
 	wake     signal // for a reading
 	repairs  signal
 	handlers chan net.Conn
-	logged   *quiet.Log
+	logged   *loglimit.Log
 
 	// Only Run uses these.
 	request  string     // for a mark, or ""
@@ -81,7 +81,7 @@ type Keeper struct {
 func NewKeeper(o Options) *Keeper {
 	return &Keeper{
 		Options: o, wake: make(signal, 1), repairs: make(signal, 1), handlers: make(chan net.Conn, maxHandlers),
-		logged: quiet.New(time.Now), attended: time.Now(), file: noteFile{path: filepath.Join(o.NoteDir, o.Resource+".json")},
+		logged: loglimit.New(time.Now), attended: time.Now(), file: noteFile{path: filepath.Join(o.NoteDir, o.Resource+".json")},
 	}
 }
 

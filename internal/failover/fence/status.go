@@ -57,9 +57,9 @@ func (h *HostFencing) Assess() (works bool, problems []*futago.Fact) {
 		case Healthy:
 			works = true
 		case Unchecked:
-			problems = append(problems, finding.FenceUnchecked.New(d.Name, h.Host))
+			problems = append(problems, clusterfact.FenceUnchecked.New(d.Name, h.Host))
 		default:
-			problems = append(problems, finding.FenceFailing.New(d.Name, h.Host, fact.Sentence(d.Problem)))
+			problems = append(problems, clusterfact.FenceFailing.New(d.Name, h.Host, fact.Sentence(d.Problem)))
 		}
 	}
 	return works, problems

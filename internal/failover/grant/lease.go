@@ -13,7 +13,7 @@ import (
 )
 
 // Never is the end of a held or exempt group's lease.
-const Never control.Instant = 1 << 62
+const Never controllerlink.Instant = 1 << 62
 
 // Lease is a host's right to run one group.
 type Lease struct {
@@ -23,14 +23,14 @@ type Lease struct {
 	Held   bool `json:"held,omitempty"`
 	Exempt bool `json:"exempt,omitempty"`
 	// Until is the end of the leader's lease, and Within the time for the stop after it.
-	Until  control.Instant `json:"until"`
-	Within time.Duration   `json:"within"`
+	Until  controllerlink.Instant `json:"until"`
+	Within time.Duration          `json:"within"`
 	// Renewal is the length of a lease from the other host, or 0 if it may give none.
 	Renewal time.Duration `json:"renewal,omitempty"`
 	// Mirrored says that only a leader knows whether this host's copy allows a start.
 	Mirrored bool `json:"mirrored,omitempty"`
 	// Promised is until when the other host starts nothing of the group.
-	Promised control.Instant `json:"promised,omitempty"`
+	Promised controllerlink.Instant `json:"promised,omitempty"`
 	// MayOverlap means that the definition lets the leader move the grant at Until. Overlaps means
 	// that the log has recorded it, so that a promise need not cover the stop.
 	MayOverlap bool `json:"may_overlap,omitempty"`
@@ -49,7 +49,7 @@ func (l *Lease) awaited(overlaps bool) time.Duration {
 func (l *Lease) Endless() bool { return l.Held || l.Exempt }
 
 // End is when the host must begin to stop the group.
-func (l *Lease) End() control.Instant {
+func (l *Lease) End() controllerlink.Instant {
 	if l.Endless() {
 		return Never
 	}
@@ -57,7 +57,7 @@ func (l *Lease) End() control.Instant {
 }
 
 // Ordered applies the answer to a report that was sent at sent. length is the answer's lease.
-func (l *Lease) Ordered(o *futago.GroupOrder, length time.Duration, sent, now control.Instant) {
+func (l *Lease) Ordered(o *futago.GroupOrder, length time.Duration, sent, now controllerlink.Instant) {
 	if o.Run && o.Grant != l.Grant {
 		*l = Lease{Grant: o.Grant}
 	}
@@ -85,7 +85,7 @@ func (l *Lease) Ordered(o *futago.GroupOrder, length time.Duration, sent, now co
 }
 
 // Due returns the request for a promise once half of the lease has passed without a renewal.
-func (l *Lease) Due(group string, now control.Instant) (r Request, due bool) {
+func (l *Lease) Due(group string, now controllerlink.Instant) (r Request, due bool) {
 	left := l.End().Sub(now)
 	r = Request{Group: group, Grant: l.Grant, For: l.Renewal + l.awaited(l.Overlaps), Resume: left <= 0}
 	if r.Resume && l.Mirrored {
@@ -95,7 +95,7 @@ func (l *Lease) Due(group string, now control.Instant) (r Request, due bool) {
 }
 
 // Renew applies the promise for a request that was sent at sent.
-func (l *Lease) Renew(r Request, sent control.Instant) {
+func (l *Lease) Renew(r Request, sent controllerlink.Instant) {
 	if r.Grant == l.Grant {
 		l.Promised = max(l.Promised, sent.After(r.For))
 	}

@@ -22,22 +22,22 @@ type Request struct {
 // Promises are what a host has promised to the other.
 type Promises struct {
 	// Since is when this record began. Earlier promises are forgotten.
-	Since control.Instant    `json:"since"`
-	Given map[string]Promise `json:"given"`
+	Since controllerlink.Instant `json:"since"`
+	Given map[string]Promise     `json:"given"`
 	// Closed has, by group, the last grant under which the other host is not to run it.
 	Closed map[string]uint64 `json:"closed"`
 }
 
 // Promise is the latest promise for one group.
 type Promise struct {
-	Grant uint64          `json:"grant"`
-	Until control.Instant `json:"until"`
+	Grant uint64                 `json:"grant"`
+	Until controllerlink.Instant `json:"until"`
 	// Unlogged means that Grant may be one of a lost history, whose stop this log cannot confirm.
 	Unlogged bool `json:"unlogged,omitempty"`
 }
 
 // NewPromises returns the record of a host that remembers nothing.
-func NewPromises(now control.Instant) Promises {
+func NewPromises(now controllerlink.Instant) Promises {
 	return Promises{Since: now, Given: map[string]Promise{}, Closed: map[string]uint64{}}
 }
 
@@ -64,7 +64,7 @@ func (p *Promises) Ordered(o *futago.GroupOrder) {
 }
 
 // Give records a promise, or refuses it. runs says that part of the group may run on this host.
-func (p *Promises) Give(r Request, runs bool, now control.Instant) bool {
+func (p *Promises) Give(r Request, runs bool, now controllerlink.Instant) bool {
 	if runs || r.Grant <= p.Closed[r.Group] || r.For > longestPromise {
 		return false
 	}
@@ -81,7 +81,7 @@ func (p *Promises) Give(r Request, runs bool, now control.Instant) bool {
 }
 
 // StartAt returns the earliest time at which this host may follow an order to start a group.
-func (p *Promises) StartAt(o *futago.GroupOrder) control.Instant {
+func (p *Promises) StartAt(o *futago.GroupOrder) controllerlink.Instant {
 	at := p.Given[o.Group.Name].Until
 	if o.Lapsed > 0 {
 		at = max(at, p.Since.After(withDrift(o.Lapsed.D())))

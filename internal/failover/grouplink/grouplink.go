@@ -39,8 +39,8 @@ type Link struct {
 	Logger  *slog.Logger
 
 	mu      sync.Mutex // guards the fields below
-	node    cluster.Node
-	keys    *cluster.Keys
+	node    member.Node
+	keys    *member.Keys
 	dialer  *link.Dialer
 	client  *http.Client
 	restart context.CancelFunc // ends ServePeer
@@ -48,7 +48,7 @@ type Link struct {
 
 // Use adopts the keys and addresses in a data directory. A restore creates a new cluster, so the link
 // keeps the old one's until the other host has joined: that host's groups depend on its promises.
-func (l *Link) Use(dir *cluster.Dir) {
+func (l *Link) Use(dir *member.Dir) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	node := dir.Node()

@@ -3,7 +3,7 @@
 //
 // # Until when
 //
-// A host may run groups during its [groups.Tenure] alone. At its end the groups are stopped
+// A host may run groups during its [placement.Tenure] alone. At its end the groups are stopped
 // in order, after 60 % of each group's time by force, and at the end of that time the host is
 // reset. The time is that of the host since its start, sleep included.
 //

@@ -53,10 +53,10 @@ func (o *Options) reset(why string, left time.Duration, log *repeats) error {
 // repeats logs errors that may come again and again, and says each once a minute.
 type repeats struct {
 	log  *slog.Logger
-	said *quiet.Log
+	said *loglimit.Log
 }
 
-func newRepeats(l *slog.Logger) *repeats { return &repeats{l, quiet.New(time.Now)} }
+func newRepeats(l *slog.Logger) *repeats { return &repeats{l, loglimit.New(time.Now)} }
 
 func (r *repeats) error(message string, args ...any) {
 	if left, ok := r.said.Due(message + fmt.Sprint(args...)); ok {

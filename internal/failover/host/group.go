@@ -22,7 +22,7 @@ type member struct {
 	on  futago.ResourceOnHost
 	// failed: it could not be started.
 	failed bool
-	stuck  control.Instant // since when its stop by force has failed; 0 when it does not
+	stuck  controllerlink.Instant // since when its stop by force has failed; 0 when it does not
 	// blocked means that it still runs after a forced stop.
 	blocked bool
 	// exclusive means that the latest order does not let it overlap, whatever def says.
@@ -167,7 +167,7 @@ func (g *group) limit() time.Duration {
 }
 
 // hopeless is when the host has to be reset because a stop by force fails; 0 when none does.
-func (g *group) hopeless() (at control.Instant) {
+func (g *group) hopeless() (at controllerlink.Instant) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, m := range g.members {
@@ -192,7 +192,7 @@ func (g *group) outlastsLease() bool {
 }
 
 // hold lets what the kernel ends by itself go on until a moment of the monotonic clock.
-func (g *group) hold(until control.Instant) {
+func (g *group) hold(until controllerlink.Instant) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, m := range g.members {

@@ -27,7 +27,7 @@ func (s *site) still(lease time.Duration) *Host {
 			s.t.Error(err)
 		}
 	})
-	h.tenure.Answered(control.Now(), futago.GroupOrders{Revision: "1", Lease: futago.Duration(lease)})
+	h.tenure.Answered(controllerlink.Now(), futago.GroupOrders{Revision: "1", Lease: futago.Duration(lease)})
 	return h
 }
 
@@ -106,7 +106,7 @@ func TestGroup_Hopeless(t *testing.T) {
 	end := make(chan error, 1)
 	go func() { end <- g.stop(t.Context(), nil) }()
 	s := site{t: t}
-	since := func(name string) control.Instant {
+	since := func(name string) controllerlink.Instant {
 		g.mu.Lock()
 		defer g.mu.Unlock()
 		return g.members[slices.IndexFunc(g.members, func(m *member) bool { return m.def.Name == name })].stuck
@@ -164,10 +164,10 @@ func TestHost_StartsNothingByOldOrders(t *testing.T) {
 // leased notes until when it is held.
 type leased struct {
 	resource.Resource
-	until control.Instant
+	until controllerlink.Instant
 }
 
-func (l *leased) Hold(until control.Instant) { l.until = until }
+func (l *leased) Hold(until controllerlink.Instant) { l.until = until }
 
 // The right to what the kernel ends by itself is renewed while that starts, too: an address may wait for it.
 func TestGroup_Hold(t *testing.T) {
@@ -177,7 +177,7 @@ func TestGroup_Hold(t *testing.T) {
 	} {
 		l := &leased{}
 		g.members = []*member{{r: l, on: futago.ResourceOnHost{Phase: phase}}}
-		if g.hold(control.Now()); (l.until != 0) != held {
+		if g.hold(controllerlink.Now()); (l.until != 0) != held {
 			t.Errorf("%s: held until %v", phase, l.until)
 		}
 	}

@@ -141,7 +141,7 @@ func TestHost_Slept(t *testing.T) {
 	s.lease = 10 * time.Minute
 	var asleep atomic.Int64
 	h, _ := s.start(func(o *Options) {
-		o.Now, o.Slept = control.Now, func() time.Duration { return time.Duration(asleep.Load()) }
+		o.Now, o.Slept = controllerlink.Now, func() time.Duration { return time.Duration(asleep.Load()) }
 	})
 	s.orders(run(1, files(time.Minute, s.service("web"))))
 	s.phase("files", 1, futago.GroupRunning)

@@ -40,7 +40,7 @@ func TestHost_StartWakesLeaseTimer(t *testing.T) {
 	var waiting atomic.Bool
 	var clock atomic.Int64
 	o := options(s.dir)
-	o.Now = func() control.Instant { return control.Instant(clock.Load()) }
+	o.Now = func() controllerlink.Instant { return controllerlink.Instant(clock.Load()) }
 	o.Guard = func() *exec.Cmd {
 		waiting.Store(true)
 		return exec.CommandContext(t.Context(), "sleep", "600")

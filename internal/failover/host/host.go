@@ -23,7 +23,7 @@ import (
 
 // Leader is the way to the leader, see package report.
 type Leader interface {
-	Report(ctx context.Context, r futago.GroupReport) (o futago.GroupOrders, sent control.Instant, err error)
+	Report(ctx context.Context, r futago.GroupReport) (o futago.GroupOrders, sent controllerlink.Instant, err error)
 }
 
 // Monitors look at a group until ctx ends, see package watch.
@@ -42,8 +42,8 @@ type Options struct {
 	// Cgroup is how the paths of control groups for scripts begin; "" for none.
 	Cgroup string
 	Leader Leader
-	// Watch makes the monitors of a group, default [watch.New].
-	Watch func(watch.Options) (Monitors, error)
+	// Watch makes the monitors of a group, default [monitor.New].
+	Watch func(monitor.Options) (Monitors, error)
 	// Fence resets the host at once, but for left, which it may use to bring its disks up to
 	// date. It is called again when it returns an error. nil for none: then the host goes on
 	// trying to stop the groups.
@@ -58,19 +58,19 @@ type Options struct {
 	Logger *slog.Logger
 	// Now is the monotonic clock, and Slept for how long the host has slept since its start,
 	// which that clock leaves out. Defaults are the host's.
-	Now   func() control.Instant
+	Now   func() controllerlink.Instant
 	Slept func() time.Duration
 }
 
 func (o *Options) defaults() {
 	if o.Watch == nil {
-		o.Watch = func(w watch.Options) (Monitors, error) { return watch.New(w) }
+		o.Watch = func(w monitor.Options) (Monitors, error) { return monitor.New(w) }
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	if o.Now == nil {
-		o.Now, o.Slept = control.Now, slept
+		o.Now, o.Slept = controllerlink.Now, slept
 	}
 	if o.Slept == nil {
 		o.Slept = func() time.Duration { return 0 }
@@ -84,7 +84,7 @@ func slept() time.Duration {
 		return 0
 	}
 	// They are read one after the other, so a difference of some microseconds is none.
-	return max(0, (time.Duration(boot.Nano()) - time.Duration(control.Now())).Truncate(10*time.Millisecond))
+	return max(0, (time.Duration(boot.Nano()) - time.Duration(controllerlink.Now())).Truncate(10*time.Millisecond))
 }
 
 // Host runs the groups of this host.
@@ -107,8 +107,8 @@ type Host struct {
 	workers sync.WaitGroup
 	begin   func(*group) // starts its worker, from Run's goroutine
 
-	mu       sync.Mutex    // guards what follows
-	tenure   groups.Tenure // in the host's time since its start
+	mu       sync.Mutex       // guards what follows
+	tenure   placement.Tenure // in the host's time since its start
 	groups   map[string]*group
 	leases   map[string]grant.Lease
 	promises grant.Promises
@@ -132,7 +132,7 @@ func New(o Options) (*Host, error) {
 		told: make(chan struct{}, 1), renewed: make(chan struct{}, 1), groups: map[string]*group{},
 		overdue: make(chan struct{}, 1), leases: map[string]grant.Lease{},
 	}
-	h.judged.Store(int64(control.Now()))
+	h.judged.Store(int64(controllerlink.Now()))
 	h.again = newRepeats(h.log)
 	h.guard = guardian{dir: o.Dir, command: o.Guard, log: h.again}
 	h.loadPools()
@@ -148,7 +148,7 @@ func New(o Options) (*Host, error) {
 func (h *Host) Close() error { return h.lock.Close() }
 
 // now is the time since the host's start, sleep included.
-func (h *Host) now() control.Instant { return h.o.Now().After(h.o.Slept()) }
+func (h *Host) now() controllerlink.Instant { return h.o.Now().After(h.o.Slept()) }
 
 // resume takes up what the journal names.
 func (h *Host) resume() error {
@@ -223,12 +223,12 @@ func (h *Host) Run(ctx context.Context) error {
 // any more, or does not answer, or when ctx ends. [Host.Run] goes on meanwhile.
 func (h *Host) Leave(ctx context.Context) error {
 	h.depart()
-	var stopped control.Instant
+	var stopped controllerlink.Instant
 	for {
 		h.mu.Lock()
 		gone := h.final.gone || h.o.Leader == nil
 		h.mu.Unlock()
-		switch now := control.Now(); {
+		switch now := controllerlink.Now(); {
 		case h.mustStop():
 		case stopped == 0:
 			stopped = now

@@ -50,17 +50,17 @@ type entry struct {
 
 // contents are those of the journal's first file.
 type contents struct {
-	Boot   process.ID      `json:"boot"`
-	Until  control.Instant `json:"until"`
-	Groups []entry         `json:"groups"`
+	Boot   process.ID             `json:"boot"`
+	Until  controllerlink.Instant `json:"until"`
+	Groups []entry                `json:"groups"`
 }
 
 // tenureNote is the second file, which is written with each answer of the leader.
 type tenureNote struct {
-	Boot  process.ID      `json:"boot"`
-	Until control.Instant `json:"until"`
+	Boot  process.ID             `json:"boot"`
+	Until controllerlink.Instant `json:"until"`
 	// Stopping is when the process was last seen to act on the end of the tenure.
-	Stopping control.Instant `json:"stopping,omitempty"`
+	Stopping controllerlink.Instant `json:"stopping,omitempty"`
 	// Leases are those of the groups. One that is missing lasts until Until.
 	Leases map[string]grant.Lease `json:"leases,omitempty"`
 }
@@ -76,7 +76,7 @@ func boot() (process.ID, error) { return process.Find(1) }
 
 // read returns the groups of which something may run, and the end of the tenure. After
 // another start of the host there are none.
-func (j *journal) read() (all []entry, until control.Instant, err error) {
+func (j *journal) read() (all []entry, until controllerlink.Instant, err error) {
 	now, err := boot()
 	if err != nil {
 		return nil, 0, err

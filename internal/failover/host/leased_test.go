@@ -27,7 +27,7 @@ func TestJudge_AfterStall(t *testing.T) {
 	} {
 		s := newSite(t)
 		o := options(s.dir)
-		o.Now = func() control.Instant { return control.Instant(13 * time.Second) }
+		o.Now = func() controllerlink.Instant { return controllerlink.Instant(13 * time.Second) }
 		h, err := New(o)
 		if err != nil {
 			t.Fatal(err)

@@ -34,7 +34,7 @@ func (h *Host) permits(group string) bool {
 }
 
 // kernelLease is until when the kernel answers for a group's addresses, on the monotonic clock.
-func (h *Host) kernelLease(group string) control.Instant {
+func (h *Host) kernelLease(group string) controllerlink.Instant {
 	l := h.lease(group)
 	if l.Endless() {
 		return max(l.Until.Before(h.o.Slept()), h.o.Now().After(heldAddressTime))
@@ -53,7 +53,7 @@ func (h *Host) liveGroups() (names []string) {
 }
 
 // renewLeases applies the leader's answer to each group. The caller holds mu.
-func (h *Host) renewLeases(o *futago.GroupOrders, sent control.Instant, live []string) {
+func (h *Host) renewLeases(o *futago.GroupOrders, sent controllerlink.Instant, live []string) {
 	maps.DeleteFunc(h.leases, func(name string, l grant.Lease) bool { return !l.Run && !slices.Contains(live, name) })
 	orders := map[string]*futago.GroupOrder{}
 	for name := range h.leases {

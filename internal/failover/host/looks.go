@@ -31,7 +31,7 @@ func (l *looks) start(ctx context.Context, g *group, def futago.Group, always bo
 		g.forget()
 		return
 	}
-	m, err := g.h.o.Watch(watch.Options{
+	m, err := g.h.o.Watch(monitor.Options{
 		Group: def, Always: always, PID: g.pid, Problem: g.problem, ExitReason: g.exitReason,
 		Changed: func(s futago.CheckStatus) { g.observe(&def, s) }, Logger: g.h.log,
 	})

@@ -20,12 +20,12 @@ type scenes struct {
 }
 
 type scene struct {
-	o    watch.Options
+	o    monitor.Options
 	says chan futago.CheckStatus
 	over chan struct{} // closed when they do not look any more
 }
 
-func (c *scenes) open(o watch.Options) (Monitors, error) {
+func (c *scenes) open(o monitor.Options) (Monitors, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.last = &scene{o, make(chan futago.CheckStatus), make(chan struct{})}

@@ -113,8 +113,8 @@ func child(role, dir string) *exec.Cmd {
 // another one. Without the file it is not heard.
 type fileLeader string
 
-func (l fileLeader) Report(ctx context.Context, r futago.GroupReport) (o futago.GroupOrders, sent control.Instant, err error) {
-	sent = control.Now()
+func (l fileLeader) Report(ctx context.Context, r futago.GroupReport) (o futago.GroupOrders, sent controllerlink.Instant, err error) {
+	sent = controllerlink.Now()
 	b, err := json.Marshal(r)
 	if err != nil {
 		return o, sent, err
@@ -138,7 +138,7 @@ func (l fileLeader) Report(ctx context.Context, r futago.GroupReport) (o futago.
 		if err := json.Unmarshal(b, &o); err != nil {
 			return o, sent, err
 		}
-		if o.Revision != r.Seen || control.Now().Sub(sent) > o.Lease.D()/3 {
+		if o.Revision != r.Seen || controllerlink.Now().Sub(sent) > o.Lease.D()/3 {
 			return o, sent, nil
 		}
 		select {

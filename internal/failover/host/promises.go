@@ -138,7 +138,7 @@ func (h *Host) askPeer(ctx context.Context, p peer) {
 }
 
 // dueRequests returns a request for each group that runs or is to run, and whose lease is overdue.
-func (h *Host) dueRequests(now control.Instant) (requests []grant.Request) {
+func (h *Host) dueRequests(now controllerlink.Instant) (requests []grant.Request) {
 	h.mu.Lock()
 	leaving := h.final.leaving
 	h.mu.Unlock()

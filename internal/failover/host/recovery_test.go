@@ -57,7 +57,7 @@ func TestHost_StaysBrokenWhileAnotherMonitorFails(t *testing.T) {
 
 func TestHost_ReportsAToleratedFailure(t *testing.T) {
 	s := newSite(t)
-	s.start(func(o *Options) { o.Watch = func(o watch.Options) (Monitors, error) { return watch.New(o) } })
+	s.start(func(o *Options) { o.Watch = func(o monitor.Options) (Monitors, error) { return monitor.New(o) } })
 	g := files(0, s.script("web"))
 	g.Resources[0].Exec.Start = "touch " + s.path("once")
 	var err error

@@ -26,7 +26,7 @@ func TestReset(t *testing.T) {
 	dir := t.TempDir()
 	disk := filepath.Join(dir, "disk")
 	g := files(20*time.Second, futago.GroupResource{Name: "disk", Mount: &futago.GroupMount{Device: "tmpfs", Type: "tmpfs", Path: disk}})
-	l := &planningLeader{w: groups.World{
+	l := &planningLeader{w: placement.World{
 		Leader: futago.MemberB, Elected: time.Now(), Lease: 10 * time.Second,
 		Groups: []futago.Group{g}, States: []futago.GroupState{{Group: g.Name, Wanted: true}},
 	}}
@@ -65,7 +65,7 @@ func TestReset(t *testing.T) {
 // asks where the group is.
 type planningLeader struct {
 	mu   sync.Mutex // guards what follows
-	w    groups.World
+	w    placement.World
 	lost futago.MemberID // is not heard
 }
 
@@ -85,7 +85,7 @@ func (l *planningLeader) host() futago.MemberID {
 func (l *planningLeader) hear(r futago.GroupReport) {
 	now := time.Now()
 	l.w.Hear(r, now)
-	steps, _ := groups.Plan(&l.w, now)
+	steps, _ := placement.Plan(&l.w, now)
 	for _, s := range steps {
 		if s.Group != nil {
 			l.w.States = []futago.GroupState{*s.Group}
@@ -94,8 +94,8 @@ func (l *planningLeader) hear(r futago.GroupReport) {
 }
 
 // Report implements [Leader].
-func (l *planningLeader) Report(ctx context.Context, r futago.GroupReport) (futago.GroupOrders, control.Instant, error) {
-	sent := control.Now()
+func (l *planningLeader) Report(ctx context.Context, r futago.GroupReport) (futago.GroupOrders, controllerlink.Instant, error) {
+	sent := controllerlink.Now()
 	pause(ctx, 100*time.Millisecond)
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -100,7 +100,7 @@ func TestScripts_ExitReasonIsReported(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSite(t)
-			s.start(func(o *Options) { o.Watch = func(o watch.Options) (Monitors, error) { return watch.New(o) } })
+			s.start(func(o *Options) { o.Watch = func(o monitor.Options) (Monitors, error) { return monitor.New(o) } })
 			r := s.service("watch")
 			r.Exec.Async = monitors != nil
 			r.Exec.Start = "until test -e " + s.path("fail") + "; do sleep 0.02; done; echo " + reason + ` >"$FUTAGO_EXIT_REASON_FILE"; exit 5`

@@ -117,5 +117,5 @@ const judgeTime = 4 * time.Second
 // again and again.
 func (h *Host) healthy() bool {
 	wake(h.renewed)
-	return control.Now().Sub(control.Instant(h.judged.Load())) < judgeTime
+	return controllerlink.Now().Sub(controllerlink.Instant(h.judged.Load())) < judgeTime
 }

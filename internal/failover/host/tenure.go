@@ -27,7 +27,7 @@ const spareTime = time.Second
 
 // stageAt returns the stage of a group that may take within to stop, and when the next one
 // begins.
-func stageAt(until, now control.Instant, within time.Duration) (stage, control.Instant) {
+func stageAt(until, now controllerlink.Instant, within time.Duration) (stage, controllerlink.Instant) {
 	force, fence := until.After(within*6/10), until.After(within-min(spareTime, within/10))
 	switch {
 	case now < until:
@@ -62,8 +62,8 @@ func (h *Host) keepTenure(ctx context.Context) {
 
 // judge does what the time demands, and returns when to look again.
 func (h *Host) judge() time.Duration {
-	h.judged.Store(int64(control.Now()))
-	now, next, ended, fence := h.now(), control.Instant(math.MaxInt64), false, false
+	h.judged.Store(int64(controllerlink.Now()))
+	now, next, ended, fence := h.now(), controllerlink.Instant(math.MaxInt64), false, false
 	for _, g := range h.all() {
 		lease := h.lease(g.name)
 		until := lease.End()
@@ -126,7 +126,7 @@ func (h *Host) fence(why string, left time.Duration) {
 
 // answered takes in the leader's answer to a report that was sent at a moment since the
 // host's start.
-func (h *Host) answered(sent control.Instant, o futago.GroupOrders) {
+func (h *Host) answered(sent controllerlink.Instant, o futago.GroupOrders) {
 	running := h.liveGroups()
 	first := !h.ordered()
 	h.mu.Lock()

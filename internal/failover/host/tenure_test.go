@@ -18,7 +18,7 @@ import (
 // At the end of the tenure a group is stopped in order, then by force, and at last the host
 // is reset, before the group's time is over.
 func TestStageAt(t *testing.T) {
-	const until = control.Instant(100 * time.Second)
+	const until = controllerlink.Instant(100 * time.Second)
 	for _, c := range []struct {
 		after, within time.Duration
 		want          stage

@@ -1,4 +1,4 @@
-package groups
+package placement
 
 import (
 	"testing"
@@ -16,7 +16,7 @@ type fenceSim struct {
 	voteLeft     time.Time
 	fencedAt     map[*World]time.Time
 	pausedIn     uint64 // the term
-	pausedUntil  control.Instant
+	pausedUntil  controllerlink.Instant
 	fences       int
 }
 
@@ -29,7 +29,7 @@ func (m *fenceSim) inform(i int, d *deputy) {
 	}
 	if began := at(m.now); w.AwaitsFenceOf(w.Leader.Peer(), began) && m.rnd.IntN(10) == 0 {
 		m.send(func() {
-			peer.reset(m.now + control.Instant(m.rnd.IntN(100))*tick)
+			peer.reset(m.now + controllerlink.Instant(m.rnd.IntN(100))*tick)
 			m.fences++
 			m.send(func() { m.fencedAt[w] = began })
 		})

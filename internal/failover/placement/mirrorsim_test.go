@@ -1,4 +1,4 @@
-package groups
+package placement
 
 import (
 	"fmt"
@@ -14,7 +14,7 @@ type mirrorSim struct {
 	nodes     [2]*drbdNode
 	connected bool
 	// linkCut is until when the nodes cannot connect, and synced when their resynchronisation ends.
-	linkCut, synced control.Instant
+	linkCut, synced controllerlink.Instant
 	// acknowledged counts the client's writes. The judge uses nothing else.
 	acknowledged int
 	alone        int // of them, on one copy
@@ -41,13 +41,13 @@ type drbdNode struct {
 	stalled futago.Duration
 	// stamped is the data of the last stamp, and nextStamp the earliest time for another.
 	stamped   int
-	nextStamp control.Instant
+	nextStamp controllerlink.Instant
 
 	booted         int
 	primary        bool
 	disk, peerDisk string
 	// failed is until when the disk fails.
-	failed control.Instant
+	failed controllerlink.Instant
 	// request is that of the running fence-peer handler.
 	request string
 }

@@ -1,4 +1,4 @@
-package groups
+package placement
 
 import (
 	"slices"

@@ -1,4 +1,4 @@
-package groups
+package placement
 
 import (
 	"flag"
@@ -48,7 +48,7 @@ func chaosWithShutdowns(seed uint64, without string) (*pairSim, string) {
 	})
 }
 
-func (m *pairSim) shutDownWithoutVote(h *pairHost, voteReturns control.Instant) {
+func (m *pairSim) shutDownWithoutVote(h *pairHost, voteReturns controllerlink.Instant) {
 	m.voteAway = voteReturns
 	h.leaving = true
 	h.change = max(h.change, m.now)
@@ -129,9 +129,9 @@ type unattended struct {
 	*pairSim
 	violation string
 	// excused is until when a host's fault explains a stop.
-	excused control.Instant
+	excused controllerlink.Instant
 	// able is since when each host could have run the group that is down, and told since when it knows that the other must not.
-	able, told [2]control.Instant
+	able, told [2]controllerlink.Instant
 }
 
 const faultyTicks = 1500

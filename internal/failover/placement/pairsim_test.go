@@ -1,4 +1,4 @@
-package groups
+package placement
 
 import (
 	"fmt"
@@ -17,12 +17,12 @@ type pairSim struct {
 	*sim
 	pair [2]*pairHost
 	// outage is until when no manager answers.
-	outage     control.Instant
+	outage     controllerlink.Instant
 	conditions map[futago.MemberID]groupdef.Host
 	// unlinked is until when the hosts cannot reach each other.
-	unlinked control.Instant
+	unlinked controllerlink.Instant
 	// voteAway is until when a leader needs both hosts.
-	voteAway control.Instant
+	voteAway controllerlink.Instant
 	// stopsHealthy is called when a host stops a group that runs.
 	stopsHealthy func()
 	renewals     int
@@ -43,12 +43,12 @@ type pairHost struct {
 	id futago.MemberID
 	// old is release 0.4.0, which knows no promises, holds or chosen leases.
 	old                   bool
-	off, cut, cannotStart control.Instant
+	off, cut, cannotStart controllerlink.Instant
 	boots                 int
 	// blind is until when it cannot tell whether the resource runs.
-	blind control.Instant
+	blind controllerlink.Instant
 	// late is until when it has not found the managers again after an outage.
-	late control.Instant
+	late controllerlink.Instant
 	memory
 }
 
@@ -65,7 +65,7 @@ type memory struct {
 	survey  surveyor
 	overlap overlapModel
 	// change is when a start, stop or pause ends.
-	change, asks, frozen control.Instant
+	change, asks, frozen controllerlink.Instant
 }
 
 func newPairSim(seed uint64, without string) *pairSim {
@@ -114,8 +114,8 @@ func (m *pairSim) host(id futago.MemberID) *pairHost {
 func (m *pairSim) peer(id futago.MemberID) *pairHost { return m.host(m.log.other(id)) }
 
 // upTo returns a moment within so many ticks.
-func (m *pairSim) upTo(ticks int) control.Instant {
-	return m.now + control.Instant(m.rnd.IntN(ticks+1))*tick
+func (m *pairSim) upTo(ticks int) controllerlink.Instant {
+	return m.now + controllerlink.Instant(m.rnd.IntN(ticks+1))*tick
 }
 
 func (m *pairSim) powerOff(h *pairHost, ticks int) {
@@ -190,7 +190,7 @@ func (m *pairSim) reportGroup(h *pairHost) {
 	})
 }
 
-func (m *pairSim) ordered(h *pairHost, o futago.GroupOrder, sent control.Instant) {
+func (m *pairSim) ordered(h *pairHost, o futago.GroupOrder, sent controllerlink.Instant) {
 	if h.old {
 		o.Held, o.Renewable, o.Lapsed, o.Group.Lease = false, false, 0, 0
 		o.Exempt = false

@@ -1,4 +1,4 @@
-package groups
+package placement
 
 import (
 	"slices"
@@ -129,7 +129,7 @@ func patchChaos(seed uint64, without string) (*pairSim, string) {
 // patchUnattended keeps the bounds of availability, unless an exempt node is lost.
 func patchUnattended(seed uint64, without string) (*pairSim, string) {
 	m := newUnattended(newNodeSim(seed, without, "db", withDisk))
-	var maintenanceEnds control.Instant
+	var maintenanceEnds controllerlink.Instant
 	for i := 0; m.violation == "" && (i < faultyTicks || !m.serves()); i++ {
 		h := m.pair[m.rnd.IntN(2)]
 		switch {
@@ -150,7 +150,7 @@ func patchUnattended(seed uint64, without string) (*pairSim, string) {
 		absent := m.now < max(m.host(s.Host).off, m.host(s.Host).cut)
 		cannotReturn := s.Leaving && m.now < m.outage
 		if mayBeExempt(s) && (absent || cannotReturn) {
-			m.able, m.told = [2]control.Instant{m.now, m.now}, [2]control.Instant{m.now, m.now}
+			m.able, m.told = [2]controllerlink.Instant{m.now, m.now}, [2]controllerlink.Instant{m.now, m.now}
 		}
 		m.step()
 		m.check(i == 0)

@@ -1,4 +1,4 @@
-package groups
+package placement
 
 import (
 	"fmt"
@@ -15,7 +15,7 @@ import (
 // hosts and their processes stand still or die at any moment. A tick is a tenth of a second.
 type sim struct {
 	rnd     *rand.Rand
-	now     control.Instant
+	now     controllerlink.Instant
 	quiet   bool   // nothing goes wrong any more
 	without string // the rule that is out of force
 
@@ -37,9 +37,9 @@ type sim struct {
 type deputy struct {
 	term    uint64 // in which it believes to lead, 0 for none
 	world   *World
-	applied int             // how much of the log it has
-	busy    bool            // a proposal is under way
-	look    control.Instant // when it plans next, unless something changes
+	applied int                    // how much of the log it has
+	busy    bool                   // a proposal is under way
+	look    controllerlink.Instant // when it plans next, unless something changes
 }
 
 // machine is a host that runs groups.
@@ -47,12 +47,12 @@ type machine struct {
 	id       futago.MemberID
 	instance int
 	tenure   Tenure
-	fence    control.Instant // when it is reset, whatever its processes do
+	fence    controllerlink.Instant // when it is reset, whatever its processes do
 	groups   map[string]*unit
-	off      control.Instant // it is down until then
-	frozen   control.Instant // its process stands still, or is dead, until then
-	asks     control.Instant // when it reports next
-	ask      int             // which manager
+	off      controllerlink.Instant // it is down until then
+	frozen   controllerlink.Instant // its process stands still, or is dead, until then
+	asks     controllerlink.Instant // when it reports next
+	ask      int                    // which manager
 	done     uint64
 }
 
@@ -60,16 +60,16 @@ type machine struct {
 type unit struct {
 	grant  uint64
 	phase  futago.GroupPhase
-	change control.Instant // when its stop or start is done
+	change controllerlink.Instant // when its stop or start is done
 }
 
 type flight struct {
-	at   control.Instant
+	at   controllerlink.Instant
 	then func()
 }
 
 const (
-	tick   = control.Instant(100 * time.Millisecond)
+	tick   = controllerlink.Instant(100 * time.Millisecond)
 	lease  = 2 * time.Second
 	within = 3 * time.Second
 )
@@ -77,7 +77,7 @@ const (
 var epoch = time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
 
 // at is a manager's time.
-func at(i control.Instant) time.Time { return epoch.Add(time.Duration(i)) }
+func at(i controllerlink.Instant) time.Time { return epoch.Add(time.Duration(i)) }
 
 func newSim(seed uint64, without string) *sim {
 	m := &sim{rnd: rand.New(rand.NewPCG(seed, 1)), now: 1000 * tick, without: without, leader: 1}
@@ -114,7 +114,7 @@ func (m *sim) arrive(then func()) {
 	if m.chance(10) {
 		d = m.rnd.IntN(80)
 	}
-	m.flights = append(m.flights, flight{m.now + control.Instant(d)*tick, then})
+	m.flights = append(m.flights, flight{m.now + controllerlink.Instant(d)*tick, then})
 }
 
 func (m *sim) step() {
@@ -155,7 +155,7 @@ func (m *sim) elect(i int) {
 	m.leader = i
 	for _, d := range m.managers {
 		if term := d.term; term != 0 && d != m.managers[i] {
-			late := control.Instant(m.rnd.IntN(100)) * tick
+			late := controllerlink.Instant(m.rnd.IntN(100)) * tick
 			m.flights = append(m.flights, flight{m.now + late, func() {
 				if d.term == term {
 					d.term = 0
@@ -197,7 +197,7 @@ func (m *sim) lead(i int, d *deputy) {
 	}
 	steps, next := Plan(d.world, at(m.now))
 	if d.look = 1 << 62; !next.IsZero() {
-		d.look = control.Instant(next.Sub(epoch))
+		d.look = controllerlink.Instant(next.Sub(epoch))
 	}
 	if len(steps) == 0 {
 		return
@@ -345,7 +345,7 @@ func (m *sim) orders(w *World, h futago.MemberID) futago.GroupOrders {
 }
 
 // reset is what the watchdog of a host does, or its power supply.
-func (h *machine) reset(until control.Instant) {
+func (h *machine) reset(until controllerlink.Instant) {
 	*h = machine{id: h.id, instance: h.instance + 1, groups: map[string]*unit{}, off: until, ask: h.ask}
 }
 
@@ -356,17 +356,17 @@ func (m *sim) live(h *machine) {
 	case m.now < h.off:
 		return
 	case running && m.now >= h.fence && m.without != "fence", m.chance(1500):
-		h.reset(m.now + control.Instant(m.rnd.IntN(200))*tick)
+		h.reset(m.now + controllerlink.Instant(m.rnd.IntN(200))*tick)
 		return
 	case m.now < h.frozen:
 		return
 	case m.chance(400):
-		h.frozen = m.now + control.Instant(m.rnd.IntN(100))*tick
+		h.frozen = m.now + controllerlink.Instant(m.rnd.IntN(100))*tick
 		return
 	case m.chance(400): // its process is killed, and the next one has the journal
 		h.instance++
 		h.tenure = Tenure{until: h.tenure.until}
-		h.frozen = m.now + control.Instant(m.rnd.IntN(20))*tick
+		h.frozen = m.now + controllerlink.Instant(m.rnd.IntN(20))*tick
 		return
 	}
 	if m.now >= h.asks {
@@ -419,12 +419,12 @@ func (m *sim) turn(u *unit, o futago.GroupOrder) {
 			u.phase = futago.GroupStopped
 		}
 	case u.phase != futago.GroupStopped && (!o.Run || o.Grant != u.grant):
-		u.phase, u.change = futago.GroupStopping, m.now+control.Instant(m.rnd.IntN(15))*tick
+		u.phase, u.change = futago.GroupStopping, m.now+controllerlink.Instant(m.rnd.IntN(15))*tick
 		if m.chance(5) {
 			u.change = never
 		}
 	case u.phase == futago.GroupStopped && o.Run && m.rnd.IntN(3) == 0:
-		*u = unit{o.Grant, futago.GroupStarting, m.now + control.Instant(m.rnd.IntN(15))*tick}
+		*u = unit{o.Grant, futago.GroupStarting, m.now + controllerlink.Instant(m.rnd.IntN(15))*tick}
 	case u.phase == futago.GroupStarting && m.now >= u.change:
 		u.phase = futago.GroupRunning
 	case u.phase == futago.GroupRunning && m.chance(600):

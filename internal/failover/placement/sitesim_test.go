@@ -1,4 +1,4 @@
-package groups
+package placement
 
 import (
 	"flag"
@@ -18,9 +18,9 @@ var (
 // overlapModel is the address and the disk of a group whose definition can gain and lose that disk.
 type overlapModel struct {
 	// answers is until when the kernel answers for the address. It cannot be shortened.
-	answers control.Instant
+	answers controllerlink.Instant
 	// unmounted is when a disk that has left the definition is stopped.
-	unmounted control.Instant
+	unmounted controllerlink.Instant
 }
 
 // followOverlap mounts and unmounts the disk of a running group. The host reports Overlaps without it.

@@ -1,4 +1,4 @@
-package groups
+package placement
 
 import (
 	"testing"
@@ -15,7 +15,7 @@ type surveyor struct {
 	request uint64
 	fresh   bool
 	// next is when the observation in flight ends.
-	next control.Instant
+	next controllerlink.Instant
 }
 
 // presence is what an observation would find now.

@@ -1,4 +1,4 @@
-package groups
+package placement
 
 import (
 	"github.com/futago/futago/internal/futago"
@@ -11,15 +11,15 @@ import (
 // for as long from its election, and then for as long as the host may take to stop. The zero
 // Tenure is no right. It is not safe for concurrent use.
 type Tenure struct {
-	sent   control.Instant
-	until  control.Instant
+	sent   controllerlink.Instant
+	until  controllerlink.Instant
 	orders futago.GroupOrders
 }
 
 // Answered takes in the leader's answer to the report that the host began to send at sent. It
 // reports whether the answer counts: one that comes after the answer to a later report has
 // orders of the past.
-func (t *Tenure) Answered(sent control.Instant, o futago.GroupOrders) bool {
+func (t *Tenure) Answered(sent controllerlink.Instant, o futago.GroupOrders) bool {
 	if sent < t.sent {
 		return false
 	}
@@ -28,7 +28,7 @@ func (t *Tenure) Answered(sent control.Instant, o futago.GroupOrders) bool {
 }
 
 // Until is the moment from which on the host has to stop all groups.
-func (t *Tenure) Until() control.Instant { return t.until }
+func (t *Tenure) Until() controllerlink.Instant { return t.until }
 
 // Orders are those of the last answer. They are in force until the tenure ends.
 func (t *Tenure) Orders() futago.GroupOrders { return t.orders }

@@ -68,5 +68,5 @@ func Return(dir string, now time.Time) (last futago.HostReset, news bool, err er
 // Fact describes a reset.
 func Fact(host futago.MemberID, r futago.HostReset) *futago.Fact {
 	down := max(0, r.BackAt.Sub(r.At)).Round(time.Second)
-	return finding.HostReset.New(host, r.At.UTC().Format(time.DateTime), down, fact.Sentence(r.Cause))
+	return clusterfact.HostReset.New(host, r.At.UTC().Format(time.DateTime), down, fact.Sentence(r.Cause))
 }

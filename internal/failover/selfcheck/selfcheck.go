@@ -26,11 +26,11 @@ const Timeout = 900 * time.Millisecond
 func Fault(host futago.MemberID, checks []futago.CheckStatus) *futago.Fact {
 	switch {
 	case NetworkFails(checks):
-		return finding.NetworkFaulty.New(host)
+		return clusterfact.NetworkFaulty.New(host)
 	case failing(checks, Disk):
-		return finding.DiskFaulty.New(host)
+		return clusterfact.DiskFaulty.New(host)
 	case failing(checks, Names):
-		return finding.NamesFaulty.New(host)
+		return clusterfact.NamesFaulty.New(host)
 	default:
 		return nil
 	}

@@ -209,7 +209,7 @@ func (m *machine) take(a netip.Prefix) (err error) {
 	if err != nil {
 		return err
 	}
-	return m.holder.Take(m.t.Context(), func() control.Instant { return control.Now().After(time.Hour) })
+	return m.holder.Take(m.t.Context(), func() controllerlink.Instant { return controllerlink.Now().After(time.Hour) })
 }
 
 // stop stops them in the opposite order. All must have run until then.

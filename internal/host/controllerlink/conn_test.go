@@ -1,4 +1,4 @@
-package control_test
+package controllerlink_test
 
 import (
 	"errors"
@@ -9,13 +9,13 @@ import (
 	"github.com/futago/futago/internal/host/controllerlink"
 )
 
-func pair(t *testing.T) (a, b *control.Conn) {
+func pair(t *testing.T) (a, b *controllerlink.Conn) {
 	t.Helper()
-	a, f, err := control.Pair()
+	a, f, err := controllerlink.Pair()
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, err = control.Open(f)
+	b, err = controllerlink.Open(f)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,11 +28,11 @@ func pair(t *testing.T) (a, b *control.Conn) {
 
 func TestConn_BothWays(t *testing.T) {
 	a, b := pair(t)
-	pulse := control.Message{Pulse: &control.Pulse{Term: 7, Leader: "a", Acting: true, ByPeer: control.Now()}}
-	order := control.Message{Campaign: &control.Campaign{Term: 7, Leader: "a", Died: control.Now()}}
+	pulse := controllerlink.Message{Pulse: &controllerlink.Pulse{Term: 7, Leader: "a", Acting: true, ByPeer: controllerlink.Now()}}
+	order := controllerlink.Message{Campaign: &controllerlink.Campaign{Term: 7, Leader: "a", Died: controllerlink.Now()}}
 	for _, x := range []struct {
-		from, to *control.Conn
-		m        control.Message
+		from, to *controllerlink.Conn
+		m        controllerlink.Message
 	}{{a, b, pulse}, {b, a, order}, {a, b, order}} {
 		if err := x.from.Send(x.m); err != nil {
 			t.Fatal(err)
@@ -53,8 +53,8 @@ func TestConn_OtherEndDoesNotRead(t *testing.T) {
 	a, b := pair(t)
 	sent := uint64(0)
 	for {
-		err := a.Send(control.Message{Settings: &sent})
-		if errors.Is(err, control.ErrFull) {
+		err := a.Send(controllerlink.Message{Settings: &sent})
+		if errors.Is(err, controllerlink.ErrFull) {
 			break
 		}
 		if err != nil {
@@ -71,7 +71,7 @@ func TestConn_OtherEndDoesNotRead(t *testing.T) {
 		}
 	}
 	last := uint64(1 << 40)
-	if err := a.Send(control.Message{Settings: &last}); err != nil {
+	if err := a.Send(controllerlink.Message{Settings: &last}); err != nil {
 		t.Fatal(err)
 	}
 	if m, err := b.Receive(); err != nil || *m.Settings != last {
@@ -87,7 +87,7 @@ func TestConn_OtherEndGone(t *testing.T) {
 	if _, err := a.Receive(); err == nil {
 		t.Error("Receive returns no error")
 	}
-	if err := a.Send(control.Message{Ask: &control.Ask{}}); err == nil || errors.Is(err, control.ErrFull) {
+	if err := a.Send(controllerlink.Message{Ask: &controllerlink.Ask{}}); err == nil || errors.Is(err, controllerlink.ErrFull) {
 		t.Errorf("Send returns %v", err)
 	}
 }

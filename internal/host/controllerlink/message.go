@@ -1,7 +1,7 @@
-// Package control is what a controller and the manager process that it started
+// Package controllerlink is what a controller and the manager process that it started
 // say to each other, over a pair of sockets that the process inherits. Nobody
 // else can take part, and either end sees the other's death at once.
-package control
+package controllerlink
 
 import (
 	"time"

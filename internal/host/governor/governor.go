@@ -64,9 +64,9 @@ func (d Decision) String() string {
 // one, and tells it of every switch of the cluster, so both decide alike. It has
 // no clock: times come in. It is not safe for concurrent use.
 type Governor struct {
-	limit   int               // switches per hour
-	last    control.Instant   // the newest switch, whatever caused it; 0 for none
-	byCheck []control.Instant // the newest ones that checks caused, oldest first, at most limit
+	limit   int                      // switches per hour
+	last    controllerlink.Instant   // the newest switch, whatever caused it; 0 for none
+	byCheck []controllerlink.Instant // the newest ones that checks caused, oldest first, at most limit
 }
 
 // New returns a governor that allows checks so many switches in any hour.
@@ -74,7 +74,7 @@ func New(perHour int) *Governor { return &Governor{limit: max(perHour, 0)} }
 
 // Switched tells that the leadership changed at the instant at. Calls come in the
 // order of the switches. After a restart, those of the last hour are told again.
-func (g *Governor) Switched(at control.Instant, cause futago.Cause) {
+func (g *Governor) Switched(at controllerlink.Instant, cause futago.Cause) {
 	g.last = at
 	if cause != futago.CauseHealth {
 		return
@@ -89,7 +89,7 @@ func (g *Governor) Reset() { g.last, g.byCheck = 0, nil }
 // Decide tells whether a check that fails on the leader's host may lead to a
 // switch now. peerWell is whether the other manager could lead, and no check that
 // leads to a switch fails on its host.
-func (g *Governor) Decide(now control.Instant, peerWell bool) Decision {
+func (g *Governor) Decide(now controllerlink.Instant, peerWell bool) Decision {
 	recent := g.byCheck
 	for len(recent) > 0 && now.Sub(recent[0]) >= time.Hour {
 		recent = recent[1:]

@@ -13,7 +13,7 @@ import (
 )
 
 // boot is when the host of these tests started to count.
-const boot = control.Instant(1000 * time.Hour)
+const boot = controllerlink.Instant(1000 * time.Hour)
 
 func TestGovernor_Decide(t *testing.T) {
 	type switched struct {
@@ -86,7 +86,7 @@ func TestGovernor_AnyHour(t *testing.T) {
 		limit := rapid.IntRange(1, 8).Draw(t, "limit")
 		g := governor.New(limit)
 		now := boot
-		var made []control.Instant
+		var made []controllerlink.Instant
 		for range rapid.IntRange(0, 60).Draw(t, "steps") {
 			now = now.After(time.Duration(rapid.Int64Range(0, int64(15*time.Minute)).Draw(t, "later")))
 			if rapid.IntRange(0, 9).Draw(t, "event") == 0 {

@@ -30,7 +30,7 @@ type Event struct {
 	// PID is the process that was killed, or the thread that hangs, 0 for other
 	// classes. It is the id outside of containers.
 	PID int
-	At  control.Instant // when it was read
+	At  controllerlink.Instant // when it was read
 	// More is how many messages of the class were left out since the last event.
 	More uint64
 }

@@ -51,7 +51,7 @@ func follow(ctx context.Context, f *os.File, held *limiter, report func(Event)) 
 	defer context.AfterFunc(ctx, func() { f.Close() })()
 	defer f.Close()
 	hand := func(e Event) {
-		for _, x := range held.expire(control.Now()) {
+		for _, x := range held.expire(controllerlink.Now()) {
 			report(x)
 		}
 		if e.Class != "" && held.take(e) {
@@ -63,7 +63,7 @@ func follow(ctx context.Context, f *os.File, held *limiter, report func(Event)) 
 	for {
 		var deadline time.Time
 		if at := held.next(); at != 0 {
-			deadline = time.Now().Add(at.Sub(control.Now()))
+			deadline = time.Now().Add(at.Sub(controllerlink.Now()))
 		}
 		if err := f.SetReadDeadline(deadline); err != nil && ctx.Err() == nil {
 			return fmt.Errorf("kernel log: %w", err)
@@ -85,11 +85,11 @@ func follow(ctx context.Context, f *os.File, held *limiter, report func(Event)) 
 			continue
 		}
 		if next != 0 && r.sequence > next {
-			hand(Event{Class: Overwritten, Line: fmt.Sprintf("%d kernel messages were not read in time", r.sequence-next), At: control.Now()})
+			hand(Event{Class: Overwritten, Line: fmt.Sprintf("%d kernel messages were not read in time", r.sequence-next), At: controllerlink.Now()})
 		}
 		next = r.sequence + 1
 		if e, ok := classify(r.line); ok && r.kernel {
-			e.At = control.Now()
+			e.At = controllerlink.Now()
 			hand(e)
 		}
 	}

@@ -20,7 +20,7 @@ type limiter struct {
 }
 
 type window struct {
-	end    control.Instant
+	end    controllerlink.Instant
 	passed int
 	// last of those that were held back, with the number of the others.
 	last *Event
@@ -50,7 +50,7 @@ func (l *limiter) take(e Event) bool {
 }
 
 // expire ends the periods that are over, and returns what they held back.
-func (l *limiter) expire(now control.Instant) (held []Event) {
+func (l *limiter) expire(now controllerlink.Instant) (held []Event) {
 	for c, w := range l.classes {
 		if now < w.end {
 			continue
@@ -64,7 +64,7 @@ func (l *limiter) expire(now control.Instant) (held []Event) {
 }
 
 // next returns when expire has something to return, 0 for never.
-func (l *limiter) next() (at control.Instant) {
+func (l *limiter) next() (at controllerlink.Instant) {
 	for _, w := range l.classes {
 		if w.last != nil && (at == 0 || w.end < at) {
 			at = w.end

@@ -14,9 +14,9 @@ import (
 func TestLimiter(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := newLimiter(period)
-		now := control.Instant(1)
+		now := controllerlink.Instant(1)
 		taken, told := map[Class]uint64{}, map[Class]uint64{}
-		var passed []control.Instant // of disks
+		var passed []controllerlink.Instant // of disks
 		expire := func() {
 			if next := l.next(); next != 0 && next <= now && len(l.expire(next-1)) > 0 {
 				t.Fatal("something is returned too early")

@@ -1,5 +1,5 @@
-// Package quiet keeps a log from saying the same thing many times a second.
-package quiet
+// Package loglimit keeps a log from saying the same thing many times a second.
+package loglimit
 
 import (
 	"strings"

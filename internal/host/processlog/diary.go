@@ -1,4 +1,4 @@
-// Package diary keeps what the processes of a host logged of note, in files of
+// Package processlog keeps what the processes of a host logged of note, in files of
 // bounded size in the data directory, so that the hours before a fault can be
 // read after it: without a log server, after a crash of the process, and together with
 // the other manager's.
@@ -6,7 +6,7 @@
 // Each process has files of its own, diary/NAME.jsonl and the one before it,
 // diary/NAME.old.jsonl, with one JSON object on each line, as [slog.JSONHandler]
 // writes it. [Read] merges those of all processes.
-package diary
+package processlog
 
 import (
 	"bytes"

@@ -1,4 +1,4 @@
-package diary_test
+package processlog_test
 
 import (
 	"bytes"
@@ -27,9 +27,9 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-func open(t *testing.T, dir, name string, limit int64) *diary.Diary {
+func open(t *testing.T, dir, name string, limit int64) *processlog.Diary {
 	t.Helper()
-	d, err := diary.Open(dir, name, limit)
+	d, err := processlog.Open(dir, name, limit)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,11 +38,11 @@ func open(t *testing.T, dir, name string, limit int64) *diary.Diary {
 }
 
 // logger keeps records in d and shows nothing.
-func logger(d *diary.Diary) *slog.Logger { return slog.New(d.Handler(slog.DiscardHandler)) }
+func logger(d *processlog.Diary) *slog.Logger { return slog.New(d.Handler(slog.DiscardHandler)) }
 
-func read(t *testing.T, dir string, since time.Time) []diary.Record {
+func read(t *testing.T, dir string, since time.Time) []processlog.Record {
 	t.Helper()
-	all, err := diary.Read(dir, since)
+	all, err := processlog.Read(dir, since)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ func TestDiary(t *testing.T) {
 	log.Info("elected", "term", uint64(1<<63), "err", errors.New("none"))
 	logger(c).Warn("hung", "for", time.Second)
 	log.Error("lost")
-	for _, d := range []*diary.Diary{m, c} {
+	for _, d := range []*processlog.Diary{m, c} {
 		if err := errors.Join(d.Close(), d.Close()); err != nil {
 			t.Fatal(err)
 		}
@@ -198,7 +198,7 @@ func TestOpen_Others(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if d, err := diary.Open(dir, "manager", 1000); err == nil {
+			if d, err := processlog.Open(dir, "manager", 1000); err == nil {
 				_ = d.Close()
 				t.Error("it was opened")
 			}
@@ -208,7 +208,7 @@ func TestOpen_Others(t *testing.T) {
 
 // crash is a process that keeps a diary and panics.
 func crash(dir string) {
-	d, err := diary.Open(dir, "manager", 1<<20)
+	d, err := processlog.Open(dir, "manager", 1<<20)
 	if err == nil {
 		err = d.CatchCrash()
 	}
@@ -249,13 +249,13 @@ func TestDiary_Crash(t *testing.T) {
 
 func TestReport_WriteTimeline(t *testing.T) {
 	at := time.Date(2026, 11, 22, 23, 59, 59, 0, time.UTC)
-	rec := func(ms int, msg string, attributes map[string]any) diary.Record {
-		return diary.Record{At: at.Add(time.Duration(ms) * time.Millisecond), Process: "manager", Level: "INFO", Message: msg, Attributes: attributes}
+	rec := func(ms int, msg string, attributes map[string]any) processlog.Record {
+		return processlog.Record{At: at.Add(time.Duration(ms) * time.Millisecond), Process: "manager", Level: "INFO", Message: msg, Attributes: attributes}
 	}
 	// b's clock is 2 s ahead: what it logged first happened last.
-	r := diary.Report{ReportedBy: "a", Parts: []diary.Part{
-		{Member: "a", Records: []diary.Record{rec(0, "one", nil), rec(900, "three", map[string]any{"member": "a", "why": "x y"})}},
-		{Member: "b", ClockOffset: futago.Duration(2 * time.Second), Records: []diary.Record{
+	r := processlog.Report{ReportedBy: "a", Parts: []processlog.Part{
+		{Member: "a", Records: []processlog.Record{rec(0, "one", nil), rec(900, "three", map[string]any{"member": "a", "why": "x y"})}},
+		{Member: "b", ClockOffset: futago.Duration(2 * time.Second), Records: []processlog.Record{
 			rec(2500, "two", map[string]any{"term": 5}), rec(3100, "four", nil),
 		}},
 		{Member: "w", Problem: "no answer"},

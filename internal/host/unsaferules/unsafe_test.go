@@ -1,6 +1,6 @@
 //go:build unsaferules
 
-package rulesoff
+package unsaferules
 
 import (
 	"log/slog"

@@ -1,4 +1,4 @@
-package jobs_test
+package engine_test
 
 import (
 	"fmt"
@@ -24,7 +24,7 @@ func prepared(b *testing.B, n int, on string) futago.JobSession {
 	if n > 1 {
 		u.Jobs[1].When = &futago.JobCondition{Job: "j0"}
 	}
-	s, err := jobs.Prepare(futago.JobSession{ID: "s", Unit: u, StartedAt: time.Unix(1_800_000_000, 0)}, nil)
+	s, err := engine.Prepare(futago.JobSession{ID: "s", Unit: u, StartedAt: time.Unix(1_800_000_000, 0)}, nil)
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -32,7 +32,7 @@ func prepared(b *testing.B, n int, on string) futago.JobSession {
 }
 
 // run plays a session to its end, and returns how many runs it had.
-func run(b *testing.B, e *jobs.Engine, s futago.JobSession) (runs int) {
+func run(b *testing.B, e *engine.Engine, s futago.JobSession) (runs int) {
 	b.Helper()
 	out, refused := e.Start(s.StartedAt, s)
 	if refused != nil {
@@ -68,7 +68,7 @@ func BenchmarkEngine(b *testing.B) {
 				r.nodes = append(r.nodes, &futago.Node{ID: id})
 				r.scopes["all"] = append(r.scopes["all"], id)
 			}
-			e := jobs.New(index(r))
+			e := engine.New(index(r))
 			s := prepared(b, c.jobs, "all")
 			b.ReportAllocs()
 			runs := 0

@@ -1,4 +1,4 @@
-// Package jobs runs sessions of [futago.JobUnit]s: it decides what starts when, where, and
+// Package engine runs sessions of [futago.JobUnit]s: it decides what starts when, where, and
 // what follows from how it ended. DESIGN.md has the states and the reasons.
 //
 // An [Engine] is a state machine for the log. It reads no clock, draws no random number and
@@ -30,4 +30,4 @@
 //
 // After a restart, and after a transaction that was not committed, a new engine loads the
 // parts of all open sessions.
-package jobs
+package engine

@@ -1,4 +1,4 @@
-package jobs
+package engine
 
 // InputBudget is the work that one input may do.
 const InputBudget = inputBudget

@@ -1,4 +1,4 @@
-package jobs_test
+package engine_test
 
 import (
 	"fmt"
@@ -26,12 +26,12 @@ func (r *wideRig) Nodes(id futago.FacilityID) []*futago.Node { return r.byID[id]
 func newWideRig(t *testing.T, version uint32, slots int) *wideRig {
 	t.Helper()
 	r := &wideRig{rig: newRig(t), byID: map[futago.FacilityID][]*futago.Node{}, stopped: map[string]int{}}
-	r.Engine = jobs.New(r)
+	r.Engine = engine.New(r)
 	for i := range wideNodes {
 		n := &futago.Node{ID: futago.FacilityID(fmt.Sprint("n", i)), JobSlots: slots}
 		r.byID[n.ID], r.byID["all"] = []*futago.Node{n}, append(r.byID["all"], n)
 	}
-	s, err := jobs.Prepare(futago.JobSession{ID: "s", StartedAt: r.now, Unit: futago.JobUnit{Job: futago.Job{ID: "u", Jobs: []futago.Job{
+	s, err := engine.Prepare(futago.JobSession{ID: "s", StartedAt: r.now, Unit: futago.JobUnit{Job: futago.Job{ID: "u", Jobs: []futago.Job{
 		{ID: "a", On: "all", Run: &futago.JobCommand{Command: "echo {{node.id}}"}},
 		{ID: "b", On: "all", Run: &futago.JobCommand{Command: "true"}, Repeat: &futago.JobRepeat{Times: 2}},
 	}}}}, nil)
@@ -49,8 +49,8 @@ func newWideRig(t *testing.T, version uint32, slots int) *wideRig {
 }
 
 // step requires an input to stay within its budget and to do the same after a restart.
-func (r *wideRig) step(input func(*jobs.Engine) jobs.Effects) {
-	restarted := jobs.New(r)
+func (r *wideRig) step(input func(*engine.Engine) engine.Effects) {
+	restarted := engine.New(r)
 	if r.Has("s") {
 		r.load(restarted, "s")
 	}
@@ -58,7 +58,7 @@ func (r *wideRig) step(input func(*jobs.Engine) jobs.Effects) {
 	if !reflect.DeepEqual(out, input(restarted)) {
 		r.t.Fatalf("a restarted engine has other effects")
 	}
-	if len(out.Runs) > jobs.InputBudget {
+	if len(out.Runs) > engine.InputBudget {
 		r.t.Fatalf("one input changed %d runs", len(out.Runs))
 	}
 	for _, a := range out.Actions {
@@ -71,7 +71,7 @@ func (r *wideRig) step(input func(*jobs.Engine) jobs.Effects) {
 
 func (r *wideRig) advance() {
 	r.now = r.now.Add(time.Second)
-	r.step(func(e *jobs.Engine) jobs.Effects { return e.Advance(r.now) })
+	r.step(func(e *engine.Engine) engine.Effects { return e.Advance(r.now) })
 }
 
 func (r *wideRig) drain() {
@@ -81,7 +81,7 @@ func (r *wideRig) drain() {
 }
 
 func (r *wideRig) verb(job futago.JobID, verb futago.JobVerb) {
-	r.step(func(e *jobs.Engine) jobs.Effects {
+	r.step(func(e *engine.Engine) engine.Effects {
 		out, _ := e.Operate(r.now, futago.JobOperation{Session: "s", Job: job, Verb: verb, Value: new(7)})
 		return out
 	})

@@ -1,4 +1,4 @@
-package jobs_test
+package engine_test
 
 import (
 	"os"
@@ -31,7 +31,7 @@ func TestHandbook(t *testing.T) {
 	r := newRig(t)
 	r.nodes = []*futago.Node{{ID: "db1"}, {ID: "db2"}, {ID: "web1"}}
 	r.scopes["DB"], r.scopes["WEB"], r.scopes["ARCHIVE"] = []futago.FacilityID{"db1", "db2"}, []futago.FacilityID{"web1"}, []futago.FacilityID{"db2"}
-	steps, err := jobs.Plan(r, futago.JobSession{ID: "s", Unit: units[0], StartedAt: r.now, Given: map[string]string{"DAY": "2027-01-30"}}, calendars)
+	steps, err := engine.Plan(r, futago.JobSession{ID: "s", Unit: units[0], StartedAt: r.now, Given: map[string]string{"DAY": "2027-01-30"}}, calendars)
 	if err != nil {
 		t.Fatal(err)
 	}

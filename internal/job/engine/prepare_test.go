@@ -1,4 +1,4 @@
-package jobs_test
+package engine_test
 
 import (
 	"testing"
@@ -26,7 +26,7 @@ func TestPrepare_Late(t *testing.T) {
 		{"Asia/Tokyo", friday, "2027-01-30", "2027-01-30T14:00:00Z", 0},
 	} {
 		u.TimeZone = c.zone
-		s, err := jobs.Prepare(futago.JobSession{ID: "s", Unit: u, StartedAt: friday.Add(20 * time.Minute), Trigger: futago.JobTrigger{Due: c.due}}, calendars)
+		s, err := engine.Prepare(futago.JobSession{ID: "s", Unit: u, StartedAt: friday.Add(20 * time.Minute), Trigger: futago.JobTrigger{Due: c.due}}, calendars)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package jobs_test
+package engine_test
 
 import (
 	"fmt"
@@ -114,7 +114,7 @@ type player struct {
 // input gives the engine something at random.
 func (p *player) input() {
 	before := maps.Clone(p.jobs)
-	var out jobs.Effects
+	var out engine.Effects
 	switch n := p.IntN(20); {
 	case n < 1 && len(p.sessions) < 4 || len(p.sessions) == 0:
 		s := futago.JobSession{Unit: p.units["u"], Alone: p.version >= 3 && p.one(2)}
@@ -165,7 +165,7 @@ func (p *player) input() {
 		p.t.Logf("%s %s/%s %v", op.Verb, op.Job, op.Session, op.Nodes)
 		var refused *futago.Error
 		was := before[key(session, op.Job)]
-		allowed := jobs.Verbs(was.State)
+		allowed := engine.Verbs(was.State)
 		if p.version >= 3 && was.State == futago.JobEnded && (was.StartedAt.IsZero() || was.Status != futago.JobAbnormal) {
 			allowed = append(allowed, futago.JobVerbHold, futago.JobVerbSkip, futago.JobVerbRelease)
 		}
@@ -177,7 +177,7 @@ func (p *player) input() {
 }
 
 // rebuild changes queues and nodes. What runs there goes on.
-func (p *player) rebuild() jobs.Effects {
+func (p *player) rebuild() engine.Effects {
 	maps.Copy(p.over, p.used())
 	p.queues[pick(p.maker, "one", "two")] = p.IntN(4)
 	p.nodes[p.IntN(len(p.nodes))].JobSlots = p.IntN(4)
@@ -189,7 +189,7 @@ func (p *player) rebuild() jobs.Effects {
 }
 
 // begin starts the first session that a job has ordered.
-func (p *player) begin() jobs.Effects {
+func (p *player) begin() engine.Effects {
 	o := pick(p.maker, p.Starts()...)
 	out, _ := p.start(futago.JobSession{Unit: p.units[o.Start.Unit], Job: o.Start.Job, Trigger: futago.JobTrigger{Kind: "job", Run: o.Name}})
 	return out
@@ -199,7 +199,7 @@ func (p *player) begin() jobs.Effects {
 func (p *player) finish() {
 	for range 5000 {
 		before := maps.Clone(p.jobs)
-		var out jobs.Effects
+		var out engine.Effects
 		var waits []futago.JobWait
 		op := futago.JobOperation{By: "ann", Verb: futago.JobVerbEnd, Value: new(int)}
 		for _, id := range slices.Sorted(maps.Keys(p.sessions)) {
@@ -229,7 +229,7 @@ func (p *player) finish() {
 }
 
 // check holds what has happened against the rules.
-func (p *player) check(before map[jobs.JobKey]futago.SessionJob, out jobs.Effects) {
+func (p *player) check(before map[engine.JobKey]futago.SessionJob, out engine.Effects) {
 	p.t.Logf("%s", show(out))
 	if p.now.After(p.late) {
 		p.late = p.now
@@ -255,7 +255,7 @@ func (p *player) check(before map[jobs.JobKey]futago.SessionJob, out jobs.Effect
 }
 
 // checkRuns holds the runs against at_once and timeout, and their orders against the values of their nodes.
-func (p *player) checkRuns(out jobs.Effects) {
+func (p *player) checkRuns(out engine.Effects) {
 	for _, a := range out.Actions {
 		if o := a.Order; o != nil && o.Run != nil && o.Run.Env["OWN"] != "" && !slices.Equal(o.Nodes, []futago.FacilityID{futago.FacilityID(o.Run.Env["OWN"])}) {
 			p.t.Fatalf("%v get the value of %s", o.Nodes, o.Run.Env["OWN"])

@@ -1,4 +1,4 @@
-package jobs_test
+package engine_test
 
 import (
 	"cmp"
@@ -28,7 +28,7 @@ type tester interface {
 // rig is an engine with a store for its parts and a small world.
 type rig struct {
 	t tester
-	*jobs.Engine
+	*engine.Engine
 	now     time.Time
 	version uint32 // of new sessions
 	nodes   []*futago.Node
@@ -37,12 +37,12 @@ type rig struct {
 	outages outage.List
 
 	sessions map[string]futago.JobSession
-	jobs     map[jobs.JobKey]futago.SessionJob
-	runs     map[jobs.JobKey]map[futago.FacilityID]futago.SessionRun
+	jobs     map[engine.JobKey]futago.SessionJob
+	runs     map[engine.JobKey]map[futago.FacilityID]futago.SessionRun
 
 	names   map[string]bool // of orders, ever
 	open    []string        // runs that agents have in hand, in the order in which they were ordered
-	reports []jobs.Report
+	reports []engine.Report
 }
 
 // calendars are there in all tests, whose first day is a Sunday.
@@ -51,18 +51,18 @@ var calendars = []futago.Calendar{
 }
 
 // key names a job of a session.
-func key(session string, job futago.JobID) jobs.JobKey {
-	return jobs.JobKey{Session: session, Job: job}
+func key(session string, job futago.JobID) engine.JobKey {
+	return engine.JobKey{Session: session, Job: job}
 }
 
 func newRig(t tester) *rig {
 	r := &rig{
 		t: t, now: time.Date(2027, 1, 31, 13, 0, 0, 0, time.UTC),
 		scopes: map[futago.FacilityID][]futago.FacilityID{}, queues: map[string]int{},
-		sessions: map[string]futago.JobSession{}, jobs: map[jobs.JobKey]futago.SessionJob{},
-		runs: map[jobs.JobKey]map[futago.FacilityID]futago.SessionRun{}, names: map[string]bool{},
+		sessions: map[string]futago.JobSession{}, jobs: map[engine.JobKey]futago.SessionJob{},
+		runs: map[engine.JobKey]map[futago.FacilityID]futago.SessionRun{}, names: map[string]bool{},
 	}
-	r.Engine = jobs.New(r)
+	r.Engine = engine.New(r)
 	return r
 }
 
@@ -81,7 +81,7 @@ func (r *rig) Places(queue string) int { return r.queues[queue] }
 
 func (r *rig) Ended(unit, job futago.JobID, since time.Time) (list []futago.SessionJob) {
 	for _, id := range slices.Sorted(maps.Keys(r.sessions)) {
-		j := r.jobs[jobs.JobKey{Session: id, Job: job}]
+		j := r.jobs[engine.JobKey{Session: id, Job: job}]
 		if r.sessions[id].Unit.ID == unit && j.State == futago.JobEnded && !j.EndedAt.Before(since) {
 			list = append(list, j)
 		}
@@ -90,8 +90,8 @@ func (r *rig) Ended(unit, job futago.JobID, since time.Time) (list []futago.Sess
 }
 
 // reloaded is an engine that has just been started from what is stored.
-func (r *rig) reloaded() *jobs.Engine {
-	e := jobs.New(r)
+func (r *rig) reloaded() *engine.Engine {
+	e := engine.New(r)
 	for _, id := range slices.Sorted(maps.Keys(r.sessions)) {
 		if r.root(id).State != futago.JobEnded {
 			r.load(e, id)
@@ -102,10 +102,10 @@ func (r *rig) reloaded() *jobs.Engine {
 
 func (r *rig) root(session string) futago.SessionJob {
 	s := r.sessions[session]
-	return r.jobs[jobs.JobKey{Session: session, Job: cmp.Or(s.Job, s.Unit.ID)}]
+	return r.jobs[engine.JobKey{Session: session, Job: cmp.Or(s.Job, s.Unit.ID)}]
 }
 
-func (r *rig) load(e *jobs.Engine, session string) {
+func (r *rig) load(e *engine.Engine, session string) {
 	s, _ := r.Session(session)
 	e.Load(s.Start, s.Jobs, s.Runs)
 }
@@ -125,7 +125,7 @@ func (r *rig) Session(session string) (batch.Session, bool) {
 
 // do gives an input to the engine, and to another one that knows only what was stored.
 // Both must do the same.
-func (r *rig) do(input func(*jobs.Engine) (jobs.Effects, *futago.Error)) (jobs.Effects, *futago.Error) {
+func (r *rig) do(input func(*engine.Engine) (engine.Effects, *futago.Error)) (engine.Effects, *futago.Error) {
 	r.t.Helper()
 	second := r.reloaded()
 	got, refused := input(r.Engine)
@@ -153,16 +153,16 @@ func stored[T any](t tester, part T) (back T) {
 	return back
 }
 
-func (r *rig) store(e jobs.Effects) {
+func (r *rig) store(e engine.Effects) {
 	r.t.Helper()
 	for _, k := range e.Cleared {
 		delete(r.runs, k)
 	}
 	for _, j := range e.Jobs {
-		r.jobs[jobs.JobKey{Session: j.Session, Job: j.Job}] = stored(r.t, j)
+		r.jobs[engine.JobKey{Session: j.Session, Job: j.Job}] = stored(r.t, j)
 	}
 	for _, x := range e.Runs {
-		k := jobs.JobKey{Session: x.Session, Job: x.Job}
+		k := engine.JobKey{Session: x.Session, Job: x.Job}
 		if r.runs[k] == nil {
 			r.runs[k] = map[futago.FacilityID]futago.SessionRun{}
 		}
@@ -184,15 +184,15 @@ func (r *rig) store(e jobs.Effects) {
 	}
 }
 
-func (r *rig) start(s futago.JobSession) (jobs.Effects, error) {
+func (r *rig) start(s futago.JobSession) (engine.Effects, error) {
 	r.t.Helper()
 	s.ID, s.StartedAt = cmp.Or(s.ID, fmt.Sprintf("s%d", len(r.sessions)+1)), r.now
 	s.ClusterVersion = cmp.Or(s.ClusterVersion, r.version)
-	s, err := jobs.Prepare(s, calendars)
+	s, err := engine.Prepare(s, calendars)
 	if err != nil {
-		return jobs.Effects{}, err
+		return engine.Effects{}, err
 	}
-	out, refused := r.do(func(e *jobs.Engine) (jobs.Effects, *futago.Error) { return e.Start(r.now, s) })
+	out, refused := r.do(func(e *engine.Engine) (engine.Effects, *futago.Error) { return e.Start(r.now, s) })
 	if refused != nil {
 		return out, refused
 	}
@@ -200,23 +200,23 @@ func (r *rig) start(s futago.JobSession) (jobs.Effects, error) {
 	return out, nil
 }
 
-func (r *rig) end(res futago.RunResult) jobs.Effects {
+func (r *rig) end(res futago.RunResult) engine.Effects {
 	r.t.Helper()
 	r.open = slices.DeleteFunc(r.open, func(run string) bool { return run == res.Run })
-	out, _ := r.do(func(e *jobs.Engine) (jobs.Effects, *futago.Error) { return e.Ended(r.now, &res), nil })
+	out, _ := r.do(func(e *engine.Engine) (engine.Effects, *futago.Error) { return e.Ended(r.now, &res), nil })
 	return out
 }
 
-func (r *rig) began(run string) jobs.Effects {
+func (r *rig) began(run string) engine.Effects {
 	r.t.Helper()
-	out, _ := r.do(func(e *jobs.Engine) (jobs.Effects, *futago.Error) { return e.Began(r.now, run), nil })
+	out, _ := r.do(func(e *engine.Engine) (engine.Effects, *futago.Error) { return e.Began(r.now, run), nil })
 	return out
 }
 
-func (r *rig) operate(op futago.JobOperation) (jobs.Effects, *futago.Error) {
+func (r *rig) operate(op futago.JobOperation) (engine.Effects, *futago.Error) {
 	r.t.Helper()
 	ended := r.root(op.Session).State == futago.JobEnded
-	return r.do(func(e *jobs.Engine) (jobs.Effects, *futago.Error) {
+	return r.do(func(e *engine.Engine) (engine.Effects, *futago.Error) {
 		if ended {
 			r.load(e, op.Session)
 		}
@@ -224,15 +224,15 @@ func (r *rig) operate(op futago.JobOperation) (jobs.Effects, *futago.Error) {
 	})
 }
 
-func (r *rig) wait(d time.Duration) jobs.Effects {
+func (r *rig) wait(d time.Duration) engine.Effects {
 	r.t.Helper()
 	r.now = r.now.Add(d)
-	out, _ := r.do(func(e *jobs.Engine) (jobs.Effects, *futago.Error) { return e.Advance(r.now), nil })
+	out, _ := r.do(func(e *engine.Engine) (engine.Effects, *futago.Error) { return e.Advance(r.now), nil })
 	return out
 }
 
 // show writes effects down for people.
-func show(e jobs.Effects) string {
+func show(e engine.Effects) string {
 	var b strings.Builder
 	for _, a := range e.Actions {
 		switch {

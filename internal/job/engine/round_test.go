@@ -1,4 +1,4 @@
-package jobs_test
+package engine_test
 
 import (
 	"fmt"
@@ -37,7 +37,7 @@ func TestEngine_FailedRoundsAreReported(t *testing.T) {
 				r.end(futago.RunResult{Run: r.open[0], End: futago.RunExited, ExitCode: code, Stderr: futago.Output{Tail: []byte("no\x1b space\n")}})
 			}
 			r.now = r.now.Add(time.Second)
-			_, _ = r.do(func(e *jobs.Engine) (jobs.Effects, *futago.Error) { return e.Advance(r.now), nil })
+			_, _ = r.do(func(e *engine.Engine) (engine.Effects, *futago.Error) { return e.Advance(r.now), nil })
 		}
 		all := fmt.Sprint(r.reports)
 		if strings.Count(all, " with exit code 5") != c.events || strings.Count(all, "\nstderr:\nno space") != c.lines ||

@@ -1,4 +1,4 @@
-package jobs_test
+package engine_test
 
 import (
 	"cmp"
@@ -165,7 +165,7 @@ func (s script) step(words []string) string {
 
 func (s script) plan(js futago.JobSession) string {
 	js.ID, js.StartedAt = "plan", s.now
-	steps, err := jobs.Plan(s, js, calendars)
+	steps, err := engine.Plan(s, js, calendars)
 	var b strings.Builder
 	for _, x := range steps {
 		fmt.Fprintf(&b, "  %s %s", x.At.Format("15:04"), x.Job)

@@ -1,4 +1,4 @@
-package jobs_test
+package engine_test
 
 import (
 	"fmt"
@@ -49,7 +49,7 @@ jobs:
 			show(&x.Jobs[i], indent+" ")
 		}
 	}
-	tree := jobs.Tree(r.now, r.sessions["s1"], js, rs)
+	tree := engine.Tree(r.now, r.sessions["s1"], js, rs)
 	show(&tree, "")
 	want := `u running0
  a Firstrunning1; run s1~a~1:n1
@@ -59,7 +59,7 @@ jobs:
 	if got := strings.Join(lines, "\n"); got != want {
 		t.Errorf("%s", got)
 	}
-	if x := jobs.Tree(r.now, futago.JobSession{ID: "s", Job: "nothing"}, nil, nil); x.Job != "" {
+	if x := engine.Tree(r.now, futago.JobSession{ID: "s", Job: "nothing"}, nil, nil); x.Job != "" {
 		t.Errorf("%+v", x)
 	}
 }

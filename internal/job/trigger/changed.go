@@ -1,4 +1,4 @@
-package triggers
+package trigger
 
 import (
 	"fmt"
@@ -65,7 +65,7 @@ func (x *Trigger) changedRun(s futago.TriggerState, i int, now Now) Step {
 		return x.dropChange(s, i, "it is no longer in the schedule")
 	case now.Sub(c.At) > x.late:
 		step.State.Problem = fmt.Sprintf("it was due at %s, but could not be started in time", clock(x.local(c.At)))
-		step.missDue(x, []time.Time{x.local(c.Due)}, 1, owed.TooLate.New())
+		step.missDue(x, []time.Time{x.local(c.Due)}, 1, workfact.TooLate.New())
 		step.missed(x, "%s: no session was started", step.State.Problem)
 	default:
 		step.Due = x.local(c.Due)

@@ -1,4 +1,4 @@
-package triggers_test
+package trigger_test
 
 import (
 	"testing"

@@ -1,4 +1,4 @@
-package triggers_test
+package trigger_test
 
 import (
 	"fmt"
@@ -11,9 +11,9 @@ import (
 )
 
 func TestWarningsOfAnEdit(t *testing.T) {
-	at := func(hour int) *triggers.Trigger {
+	at := func(hour int) *trigger.Trigger {
 		schedule := &futago.Schedule{Cron: fmt.Sprintf("0 %d * * *", hour), TimeZone: "America/New_York"}
-		x, err := triggers.New(futago.Trigger{Name: "t", Start: futago.JobStart{Unit: "u"}, Schedule: schedule}, nil)
+		x, err := trigger.New(futago.Trigger{Name: "t", Start: futago.JobStart{Unit: "u"}, Schedule: schedule}, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -36,7 +36,7 @@ func TestEarlyClocks(t *testing.T) {
 	}}
 	for cron, want := range map[string]string{"0 22 * * *": "29:30 25:00", "0 2 * * *": "", "0 * * * *": "", "0 0,22 * * *": ""} {
 		schedule := &futago.Schedule{Cron: cron, TimeZone: u.TimeZone}
-		x, err := triggers.New(futago.Trigger{Name: "t", Start: futago.JobStart{Unit: "u"}, Schedule: schedule}, nil)
+		x, err := trigger.New(futago.Trigger{Name: "t", Start: futago.JobStart{Unit: "u"}, Schedule: schedule}, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package triggers
+package trigger
 
 import (
 	"slices"
@@ -35,7 +35,7 @@ func (x *Trigger) Match(a *compiled.Allowance, id uint64, at time.Time, t *futag
 	}
 	values := map[string]string{
 		"name": x.Name, "event": strconv.FormatUint(id, 10), "kind": t.Kind.String(), "severity": t.Severity.String(),
-		"source": "", "host": jobs.Foreign(t.Host), "message": jobs.Foreign(t.Message), "at": at.UTC().Format(time.RFC3339), "node": "",
+		"source": "", "host": engine.Foreign(t.Host), "message": engine.Foreign(t.Message), "at": at.UTC().Format(time.RFC3339), "node": "",
 	}
 	if a := t.Source.Addr(); a.IsValid() {
 		values["source"] = a.Unmap().String()
@@ -44,7 +44,7 @@ func (x *Trigger) Match(a *compiled.Allowance, id uint64, at time.Time, t *futag
 		if name != "" {
 			values[name] = ""
 			if from := found[2*i]; from >= 0 {
-				values[name] = jobs.Foreign(text[from:found[2*i+1]])
+				values[name] = engine.Foreign(text[from:found[2*i+1]])
 			}
 		}
 	}
@@ -81,7 +81,7 @@ func (x *Trigger) dueValues(due time.Time) map[string]string {
 func (x *Trigger) FileValues(f *futago.FileFound) map[string]string {
 	name := f.Path[strings.LastIndexAny(f.Path, `/\`)+1:]
 	return map[string]string{
-		"name": x.Name, "node": string(f.Facility), "path": jobs.Foreign(f.Path), "file": jobs.Foreign(name),
+		"name": x.Name, "node": string(f.Facility), "path": engine.Foreign(f.Path), "file": engine.Foreign(name),
 		"size": strconv.FormatInt(f.Size, 10), "changed": f.ModTime.UTC().Format(time.RFC3339),
 	}
 }

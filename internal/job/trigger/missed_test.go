@@ -1,4 +1,4 @@
-package triggers_test
+package trigger_test
 
 import (
 	"testing"
@@ -12,24 +12,24 @@ import (
 )
 
 func TestMissedStartsBeyondTheLimitAreReported(t *testing.T) {
-	now, start := triggers.Now{Time: time.Date(2027, 1, 29, 12, 0, 30, 0, time.UTC), Running: true}, futago.JobStart{Unit: "u"}
-	events, err := triggers.New(futago.Trigger{Name: "e", Start: start, Event: &futago.TriggerEvent{}, Alone: true}, nil)
+	now, start := trigger.Now{Time: time.Date(2027, 1, 29, 12, 0, 30, 0, time.UTC), Running: true}, futago.JobStart{Unit: "u"}
+	events, err := trigger.New(futago.Trigger{Name: "e", Start: start, Event: &futago.TriggerEvent{}, Alone: true}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	reported := func(s triggers.Step) bool { return fact.Find(fact.All(s.Facts...), owed.Unrecorded) != nil }
-	var step triggers.Step
+	reported := func(s trigger.Step) bool { return fact.Find(fact.All(s.Facts...), workfact.Unrecorded) != nil }
+	var step trigger.Step
 	for i := range uint64(work.MaxSkipped + 2) {
 		step = events.OnEvent(step.State, i, now.Time, map[string]string{}, now)
 		if (len(step.Missed) == 1) != (i < work.MaxSkipped) || reported(step) != (i == work.MaxSkipped) {
 			t.Fatalf("event %d: got %+v", i, step)
 		}
 	}
-	if !reported(events.Tell(step.State, triggers.Now{Time: now.Add(time.Hour)})) {
+	if !reported(events.Tell(step.State, trigger.Now{Time: now.Add(time.Hour)})) {
 		t.Error("the total does not say that some have no record")
 	}
 
-	minutes, err := triggers.New(futago.Trigger{Name: "m", Start: start, Schedule: &futago.Schedule{Cron: "* * * * *"}, Late: futago.Duration(time.Second)}, nil)
+	minutes, err := trigger.New(futago.Trigger{Name: "m", Start: start, Schedule: &futago.Schedule{Cron: "* * * * *"}, Late: futago.Duration(time.Second)}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package triggers
+package trigger
 
 import (
 	"fmt"
@@ -93,11 +93,11 @@ func (x *Trigger) dueUntil(s futago.TriggerState, now Now, until time.Time) Step
 	step := Step{State: s}
 	if lost.count > 0 {
 		step.missed(x, "it was due %s, but could not be started in time: no session was started", lost)
-		step.missDue(x, missed, lost.count, owed.TooLate.New())
+		step.missDue(x, missed, lost.count, workfact.TooLate.New())
 	}
 	if late.count > 1 && now.EveryRun {
 		step.missed(x, "it was due %s, but could not be started in time", late)
-		step.missDue(x, covered, late.count-1, owed.TooLate.New())
+		step.missDue(x, covered, late.count-1, workfact.TooLate.New())
 	} else if late.count > 1 {
 		step.report(x, "it was due %s, but could not be started in time: one session covers all of them", late)
 	}
@@ -272,7 +272,7 @@ func (s *Step) leave(x *Trigger, now Now, values map[string]string, why string) 
 	if l.Count <= work.MaxSkipped {
 		s.miss(x, values, s.Due, fact.Sentence(why))
 	} else if l.Count == work.MaxSkipped+1 {
-		s.add(owed.Unrecorded.New(x.Name, fact.Sentence(why)))
+		s.add(workfact.Unrecorded.New(x.Name, fact.Sentence(why)))
 	}
 	s.State.LeftOut, s.State.Problem, s.Left = &l, "a start was skipped: "+why, true
 }
@@ -296,7 +296,7 @@ func (x *Trigger) Tell(s futago.TriggerState, now Now) Step {
 	reasons := map[string]string{"schedule": "due times", "event": "events", "file": "files"}[x.Kind()]
 	step.report(x, "%d %s were skipped since %s: %s", l.Count, reasons, clock(l.Since), l.Why)
 	if l.Count > work.MaxSkipped+1 { // the alert may have ended since the first of them
-		step.add(owed.Unrecorded.New(x.Name, fact.Sentence(l.Why)))
+		step.add(workfact.Unrecorded.New(x.Name, fact.Sentence(l.Why)))
 	}
 	return step
 }

@@ -1,4 +1,4 @@
-package triggers_test
+package trigger_test
 
 import (
 	"encoding/json"
@@ -25,14 +25,14 @@ type tester interface {
 	Fatal(args ...any)
 }
 
-func ready(t tester, x futago.Trigger) *triggers.Trigger {
+func ready(t tester, x futago.Trigger) *trigger.Trigger {
 	t.Helper()
 	calendars, err := calendar.Compile([]futago.Calendar{{Name: "office", TimeZone: "Asia/Tokyo", Rules: []futago.CalendarRule{{Days: []string{"mon-fri"}, Hours: []string{"09:00-17:00"}}}}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	x.Name, x.Start.Unit = "x", "u"
-	r, err := triggers.New(x, calendars)
+	r, err := trigger.New(x, calendars)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +42,7 @@ func ready(t tester, x futago.Trigger) *triggers.Trigger {
 // played is a trigger that goes through times.
 type played struct {
 	t       tester
-	x       *triggers.Trigger
+	x       *trigger.Trigger
 	state   futago.TriggerState
 	running bool
 	started []string
@@ -50,7 +50,7 @@ type played struct {
 }
 
 // keep brings the state through the log, where there is no monotonic clock.
-func (p *played) keep(s triggers.Step) {
+func (p *played) keep(s trigger.Step) {
 	if s.Start != nil {
 		p.started = append(p.started, s.Start["due"])
 		s.State.Session = fmt.Sprint("s", len(p.started))
@@ -70,9 +70,9 @@ func (p *played) keep(s triggers.Step) {
 func (p *played) at(now time.Time, forget bool) {
 	for range 10_000 {
 		before := p.state
-		s := p.x.Due(p.state, triggers.Now{Time: now, Running: p.running})
+		s := p.x.Due(p.state, trigger.Now{Time: now, Running: p.running})
 		if !s.Worth() {
-			s = p.x.Tell(s.State, triggers.Now{Time: now, Running: p.running})
+			s = p.x.Tell(s.State, trigger.Now{Time: now, Running: p.running})
 		}
 		p.keep(s)
 		if !s.Worth() {
@@ -180,7 +180,7 @@ func TestDue(t *testing.T) {
 func (p *played) storm(from time.Time, events int) {
 	for i := range events {
 		at := from.Add(time.Duration(i) * time.Second)
-		p.keep(p.x.OnEvent(p.state, uint64(i+1), at, map[string]string{"due": fmt.Sprint(i)}, triggers.Now{Time: at}))
+		p.keep(p.x.OnEvent(p.state, uint64(i+1), at, map[string]string{"due": fmt.Sprint(i)}, trigger.Now{Time: at}))
 	}
 }
 
@@ -203,7 +203,7 @@ func TestDue_Unknown(t *testing.T) {
 func TestOnEvent_Storm(t *testing.T) {
 	p := &played{t: t, x: ready(t, futago.Trigger{Event: &futago.TriggerEvent{}, Limit: &futago.TriggerLimit{Sessions: 2, Within: futago.Duration(time.Minute)}})}
 	p.storm(noon, 50)
-	now := triggers.Now{Time: noon.Add(61 * time.Second)}
+	now := trigger.Now{Time: noon.Add(61 * time.Second)}
 	if next := p.x.Next(p.state); !next.Equal(noon.Add(62 * time.Second)) {
 		t.Errorf("it wants to report at %s", next)
 	}
@@ -231,7 +231,7 @@ func TestOnEvent_Storm(t *testing.T) {
 func TestOnFile(t *testing.T) {
 	x := ready(t, futago.Trigger{File: &futago.TriggerFile{On: "h", Path: "/in/*.csv"}, Alone: true})
 	f := futago.FileFound{Path: `C:\in\a.csv`, Facility: "h", Size: 7, ModTime: noon}
-	now := triggers.Now{Time: noon, Running: true}
+	now := trigger.Now{Time: noon, Running: true}
 	if s, err := x.OnFile(futago.TriggerState{Session: "s1"}, time.Hour, x.FileValues(&f), now); futago.CodeOf(err) != futago.CodeUnavailable || s.Worth() {
 		t.Errorf("while one runs: %+v, %v", s, err)
 	}
@@ -262,7 +262,7 @@ func TestMatch(t *testing.T) {
 		{"all", futago.TriggerEvent{}, syslog(7, "x"), true},
 		{"all but its own", futago.TriggerEvent{}, own("jobs"), false},
 		{"its own where they are wanted", futago.TriggerEvent{Kinds: []futago.Kind{futago.KindInternal}}, own("jobs"), true},
-		{"never those of triggers", futago.TriggerEvent{Kinds: []futago.Kind{futago.KindInternal}}, own(triggers.Topic), false},
+		{"never those of triggers", futago.TriggerEvent{Kinds: []futago.Kind{futago.KindInternal}}, own(trigger.Topic), false},
 		{"severe enough", futago.TriggerEvent{Severity: "err"}, syslog(futago.SeverityError, "x"), true},
 		{"not severe enough", futago.TriggerEvent{Severity: "err"}, syslog(futago.SeverityWarning, "x"), false},
 		{"another kind", futago.TriggerEvent{Kinds: []futago.Kind{futago.KindSNMPTrap}}, syslog(0, "x"), false},
@@ -316,7 +316,7 @@ func TestNew_Refuses(t *testing.T) {
 		"{{trigger.path}}, which this trigger does not know": {Start: futago.JobStart{Unit: "u", Variables: map[string]string{"A": "{{trigger.path}}"}}, Schedule: daily},
 		"{{DAY}}, which this trigger does not know":          {Start: futago.JobStart{Unit: "u", Variables: map[string]string{"A": "{{DAY}}"}}, Schedule: daily},
 	} {
-		if _, err := triggers.New(x, nil); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), want) {
+		if _, err := trigger.New(x, nil); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}
 	}

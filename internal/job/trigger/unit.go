@@ -1,4 +1,4 @@
-package triggers
+package trigger
 
 import (
 	"fmt"
@@ -21,7 +21,7 @@ func (x *Trigger) Fits(u futago.JobUnit) error {
 			v.Type, v.Choices = futago.JobTypeText, nil
 		}
 	}
-	s, err := jobs.Prepare(futago.JobSession{ID: "trigger", Unit: u, Job: x.Start.Job, Given: x.Start.Variables, StartedAt: time.Unix(0, 0)}, nil)
+	s, err := engine.Prepare(futago.JobSession{ID: "trigger", Unit: u, Job: x.Start.Job, Given: x.Start.Variables, StartedAt: time.Unix(0, 0)}, nil)
 	if err != nil {
 		return fmt.Errorf("start: %w", err)
 	}

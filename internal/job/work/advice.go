@@ -43,7 +43,7 @@ func (r *Record) Caution() *futago.Fact {
 	if len(standing) == 0 {
 		return nil
 	}
-	return owed.RanAfter.New(Names(standing))
+	return workfact.RanAfter.New(Names(standing))
 }
 
 // LostFiles reports whether the record stands for whatever files arrived between a backup and its restore.
@@ -54,9 +54,9 @@ func (r *Record) LostFiles() bool {
 // InDoubt says that a lost history may have continued the work, and how to decide about it.
 func (r *Record) InDoubt() *futago.Fact {
 	if failed := r.FailedBeforeDoubt(); failed != nil {
-		return owed.DoubtedAfter.New(r.ID, Names(failed))
+		return workfact.DoubtedAfter.New(r.ID, Names(failed))
 	}
-	return owed.Doubted.New(r.ID, r.Whole())
+	return workfact.Doubted.New(r.ID, r.Whole())
 }
 
 // FailedBeforeDoubt returns the jobs of doubted work that are known to have failed.
@@ -70,7 +70,7 @@ func (r *Record) Remembered() *futago.Fact {
 	for _, j := range r.Jobs {
 		for _, group := range j.Nodes {
 			if j.Lost && group.Failed() && group.State != Unknown && len(parts) < maxNamed {
-				parts = append(parts, owed.Remembered.New(j.Job, r.Unit, Names(group.Nodes), group.Value))
+				parts = append(parts, workfact.Remembered.New(j.Job, r.Unit, Names(group.Nodes), group.Value))
 			}
 		}
 	}
@@ -82,7 +82,7 @@ func (r *Record) Whole() futago.JobID { return cmp.Or(r.Part, r.Unit) }
 
 // LacksFile reports whether a retry is known to be refused, because the file is replaced or gone.
 func (r *Record) LacksFile() bool {
-	return fact.Is(r.Obstacle, owed.Replaced) || (r.First == "" && fact.Is(r.Obstacle, owed.Gone))
+	return fact.Is(r.Obstacle, workfact.Replaced) || (r.First == "" && fact.Is(r.Obstacle, workfact.Gone))
 }
 
 // Rest names the work, the jobs that are left, and the command that deals with them. count is
@@ -94,31 +94,31 @@ func (r *Record) Rest(count int, since string, refused bool, outer string) *futa
 	unknown, warned := r.jobsWhere(func(j JobRecord) bool { return j.State == Unknown }), r.Warned()
 	progress, _ := r.Progress()
 	waived := r.BehindWaiver()
-	next, all := owed.Continue.New(cmp.Or(outer, r.ID)), owed.DecideAll
+	next, all := workfact.Continue.New(cmp.Or(outer, r.ID)), workfact.DecideAll
 	switch {
 	case r.First == "" && r.LacksFile():
-		next = owed.Deliver.New(r.ID)
+		next = workfact.Deliver.New(r.ID)
 	case w.State == "failed" && r.LacksFile() && progress != "": // another delivery would repeat that job
-		next = fact.All(r.Obstacle, owed.Examine.New(r.ID))
+		next = fact.All(r.Obstacle, workfact.Examine.New(r.ID))
 	case w.State == "failed" && r.LacksFile():
-		next = fact.All(r.Obstacle, owed.Deliver.New(r.ID))
+		next = fact.All(r.Obstacle, workfact.Deliver.New(r.ID))
 	case waived != nil:
-		next = owed.AcceptOrWaive.New(r.ID, Arguments(waived))
+		next = workfact.AcceptOrWaive.New(r.ID, Arguments(waived))
 	case r.Doubted():
 		next = r.InDoubt()
 	case w.State == "unknown" && r.First == "":
-		next = owed.Verify.New(r.ID)
+		next = workfact.Verify.New(r.ID)
 	case w.State == "unknown":
-		next = owed.Check.New(r.ID, Arguments(unknown))
+		next = workfact.Check.New(r.ID, Arguments(unknown))
 	case w.State == "warning" && warned != nil:
-		next = owed.Warned.New(r.ID, Arguments(warned), warned[0])
+		next = workfact.Warned.New(r.ID, Arguments(warned), warned[0])
 	case w.State == "warning":
-		next = owed.Decide.New(r.ID)
+		next = workfact.Decide.New(r.ID)
 	case !refused:
-		all = owed.ContinueAll
+		all = workfact.ContinueAll
 	}
 	if count > 1 {
-		next = fact.All(owed.Several.New(count, since), all.New(r.Unit))
+		next = fact.All(workfact.Several.New(count, since), all.New(r.Unit))
 	}
 	return fact.All(r.Subject(), w.Left(), r.Caution(), next)
 }
@@ -153,7 +153,7 @@ const maxPieces = 10
 // Pieces names the first pieces of a list, each with its inputs.
 func Pieces(list []UnfinishedWork) (pieces []*futago.Fact) {
 	for _, w := range list[:min(len(list), maxPieces)] {
-		pieces = append(pieces, owed.Piece.New(w.ID, w.Unit, w.Day, w.InputText()))
+		pieces = append(pieces, workfact.Piece.New(w.ID, w.Unit, w.Day, w.InputText()))
 	}
 	return pieces
 }
@@ -168,9 +168,9 @@ func GivenUp(list []UnfinishedWork, jobs ...futago.JobID) *futago.Fact {
 		more = fmt.Sprint(len(list) - len(pieces))
 	}
 	if jobs != nil {
-		return owed.GivesUpJobs.New(Names(jobs), len(list), pieces, more)
+		return workfact.GivesUpJobs.New(Names(jobs), len(list), pieces, more)
 	}
-	return owed.GivesUp.New(len(list), pieces, more)
+	return workfact.GivesUp.New(len(list), pieces, more)
 }
 
 // FilesOfTrigger names the files that stay owed if their trigger is removed. It returns nil for none.
@@ -181,7 +181,7 @@ func FilesOfTrigger(all []UnfinishedWork, trigger string) *futago.Fact {
 	if len(list) == 0 {
 		return nil
 	}
-	return owed.FilesStay.New(len(list), trigger, list[0].Unit, Pieces(list))
+	return workfact.FilesStay.New(len(list), trigger, list[0].Unit, Pieces(list))
 }
 
 // Repairable leaves out the files that only wait for their turn, which naming their unit does not select.

@@ -157,19 +157,19 @@ func (w UnfinishedWork) Left() *futago.Fact {
 		switch {
 		case j.Net && jobsLeft: // its jobs say more
 		case j.GivenUp():
-			lists[owed.NestedWaived] = append(lists[owed.NestedWaived], j.Job)
+			lists[workfact.NestedWaived] = append(lists[workfact.NestedWaived], j.Job)
 		case j.State == Unknown:
-			lists[owed.Unknown] = append(lists[owed.Unknown], j.Job)
+			lists[workfact.Unknown] = append(lists[workfact.Unknown], j.Job)
 		case j.State == Owed && j.Failed():
-			lists[owed.Owed] = append(lists[owed.Owed], j.Job)
+			lists[workfact.Owed] = append(lists[workfact.Owed], j.Job)
 		case j.State == Owed && !j.Pending:
-			lists[owed.NotRun] = append(lists[owed.NotRun], j.Job)
+			lists[workfact.NotRun] = append(lists[workfact.NotRun], j.Job)
 		case j.State == Done && j.Failed():
-			lists[owed.Warnings] = append(lists[owed.Warnings], j.Job)
+			lists[workfact.Warnings] = append(lists[workfact.Warnings], j.Job)
 		}
 	}
 	parts := []*futago.Fact{w.Obstacle}
-	for _, kind := range []*fact.Kind{owed.Unknown, owed.Owed, owed.Warnings, owed.NestedWaived, owed.NotRun} {
+	for _, kind := range []*fact.Kind{workfact.Unknown, workfact.Owed, workfact.Warnings, workfact.NestedWaived, workfact.NotRun} {
 		if lists[kind] != nil {
 			parts = append(parts, kind.New(Names(lists[kind])))
 		}
@@ -179,7 +179,7 @@ func (w UnfinishedWork) Left() *futago.Fact {
 
 // Subject names the business day and the inputs.
 func (r *Record) Subject() *futago.Fact {
-	return owed.Subject.New(r.Day, UnfinishedWork{Inputs: r.shownInputs()}.InputText())
+	return workfact.Subject.New(r.Day, UnfinishedWork{Inputs: r.shownInputs()}.InputText())
 }
 
 // Waivers says why finished work is not complete. It returns nil if it is.
@@ -187,13 +187,13 @@ func (r *Record) Waivers() *futago.Fact {
 	if w := r.Waiver; w != nil {
 		switch w.Why {
 		case UnitRemoved:
-			return owed.UnitRemoved.New(r.Unit)
+			return workfact.UnitRemoved.New(r.Unit)
 		case Superseded:
-			return owed.Superseded.New(r.Unit, w.Session)
+			return workfact.Superseded.New(r.Unit, w.Session)
 		case TooMany:
-			return owed.TooMany.New(r.Unit, MaxUnfinished)
+			return workfact.TooMany.New(r.Unit, MaxUnfinished)
 		default:
-			return owed.Waived.New(w.By, w.Comment)
+			return workfact.Waived.New(w.By, w.Comment)
 		}
 	}
 	var reasons []Result
@@ -205,7 +205,7 @@ func (r *Record) Waivers() *futago.Fact {
 		switch {
 		case j.State != Waived:
 		case j.Why == NodeRemoved && i >= 0:
-			parts = append(parts, owed.NodeRemoved.New(r.Unit, j.Job, Names(j.Nodes[i].Nodes)))
+			parts = append(parts, workfact.NodeRemoved.New(r.Unit, j.Job, Names(j.Nodes[i].Nodes)))
 		default:
 			if jobs[reason] == nil {
 				reasons = append(reasons, reason)
@@ -213,12 +213,12 @@ func (r *Record) Waivers() *futago.Fact {
 			jobs[reason] = append(jobs[reason], j.Job)
 		}
 	}
-	kinds := map[Why]*fact.Kind{ResultSet: owed.ResultSet, Skipped: owed.Skipped, Assumed: owed.Assumed, NotNeeded: owed.NotNeeded, NestedWaived: owed.NestedWaived}
+	kinds := map[Why]*fact.Kind{ResultSet: workfact.ResultSet, Skipped: workfact.Skipped, Assumed: workfact.Assumed, NotNeeded: workfact.NotNeeded, NestedWaived: workfact.NestedWaived}
 	for _, reason := range reasons {
 		if kinds[reason.Why] != nil {
 			parts = append(parts, kinds[reason.Why].New(Names(jobs[reason]), jobfact.Detail(reason.By)))
 		} else {
-			parts = append(parts, owed.JobRemoved.New(r.Unit, Names(jobs[reason])))
+			parts = append(parts, workfact.JobRemoved.New(r.Unit, Names(jobs[reason])))
 		}
 	}
 	return fact.All(parts[:min(len(parts), maxNamed)]...)

@@ -54,7 +54,7 @@ func (b *Budget) Memory() int64 {
 }
 
 // use adds up the ledger, with the totals of some kinds replaced.
-func (b *Budget) use(x *repository.Index, nodeBytes int64, replaced map[resource.Kind]totals) futago.Budget {
+func (b *Budget) use(x *node.Index, nodeBytes int64, replaced map[resource.Kind]totals) futago.Budget {
 	u := futago.Budget{
 		Memory: futago.Allowance{Limit: b.Memory() / memoryShare}, Pairs: futago.Allowance{Limit: monitoring.MaxPairs},
 		EventSteps: futago.Allowance{Limit: maxEventSteps}, AlertSteps: futago.Allowance{Limit: maxAlertSteps},

@@ -45,7 +45,7 @@ func (b budgeted) setEach(k resource.Kind, n int, doc string) error {
 }
 
 func (b budgeted) addNodes(n int) error {
-	_, err := b.editor().ChangeRepository(b.Context(), func(e *repository.Edit) (err error) {
+	_, err := b.editor().ChangeRepository(b.Context(), func(e *node.Edit) (err error) {
 		for i := 0; i < n && err == nil; i++ {
 			err = e.PutNode(futago.Node{ID: futago.FacilityID(fmt.Sprint("n", i)), Platform: futago.PlatformLinux})
 		}

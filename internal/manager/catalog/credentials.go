@@ -38,12 +38,12 @@ func (e Editor) mayRelayCredentials(ctx context.Context) error {
 }
 
 // checkCredentialTargets refuses to give a node or scope a credential, or to move a node that has one.
-func checkCredentialTargets(ctx context.Context, x *repository.Index, c futago.RepositoryChange) error {
+func checkCredentialTargets(ctx context.Context, x *node.Index, c futago.RepositoryChange) error {
 	refusal := mayWriteCredentials(ctx)
 	if refusal == nil {
 		return nil
 	}
-	place := func(in *repository.Index, n *futago.Node) string {
+	place := func(in *node.Index, n *futago.Node) string {
 		w, s := cmp.Or(n.WinRM, &futago.WinRMAccess{}), cmp.Or(n.SSH, &futago.SSHAccess{})
 		return fmt.Sprintln(monitoring.Address(n), cmp.Or(n.SNMP, &futago.SNMPAccess{}).Port, monitoring.ViaOf(in, n), w.Port, w.TLS, w.CA, w.Fingerprint, s.Port, s.HostKey)
 	}
@@ -67,7 +67,7 @@ func checkCredentialTargets(ctx context.Context, x *repository.Index, c futago.R
 }
 
 // scopeCredentials returns what a node inherits by joining a scope.
-func scopeCredentials(x *repository.Index, id futago.FacilityID) (names []string) {
+func scopeCredentials(x *node.Index, id futago.FacilityID) (names []string) {
 	for s, found := x.Scope(id); found; s, found = x.Scope(s.Parent) {
 		names = append(names, s.Credentials...)
 	}

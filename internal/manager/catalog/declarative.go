@@ -21,7 +21,7 @@ import (
 
 // partsOf returns the test for what a declarative removal of nodes may take along: their silences,
 // and the monitors and dependencies that their templates have made for them.
-func (e Editor) partsOf(ctx context.Context, x *repository.Index, nodes []futago.FacilityID) (func(resource.Target) bool, error) {
+func (e Editor) partsOf(ctx context.Context, x *node.Index, nodes []futago.FacilityID) (func(resource.Target) bool, error) {
 	s, err := readSite(ctx, e.Replica.Records(), x, e.version())
 	if err != nil {
 		return nil, err
@@ -215,7 +215,7 @@ func (t *templateChange) removeScope(ctx context.Context, id futago.FacilityID, 
 	hasOthers := slices.ContainsFunc(scope.Nodes, func(n futago.FacilityID) bool { return !slices.Contains(users, n) })
 	hasChildren := slices.ContainsFunc(t.before.Index.Scopes(), func(s futago.Scope) bool { return s.Parent == id })
 	forbidden := t.options.MayWrite != nil && t.options.MayWrite(kinds.Nodes.Info) != nil
-	if !exists || repository.BuiltIn(id) || hasFields || hasOthers || hasChildren || forbidden {
+	if !exists || node.BuiltIn(id) || hasFields || hasOthers || hasChildren || forbidden {
 		return nil
 	}
 	_, _, err := t.overlay.catalog.PlanFacilityRemoval(ctx, nil, []futago.FacilityID{id}, resource.Change{})

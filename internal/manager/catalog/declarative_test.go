@@ -45,7 +45,7 @@ func (d declared) set(doc string) string {
 
 func (d declared) removeNode(id futago.FacilityID) error {
 	_, err := d.send(func(ctx context.Context) error {
-		_, err := d.Editor().ChangeRepository(ctx, func(e *repository.Edit) error { return e.Remove(id) })
+		_, err := d.Editor().ChangeRepository(ctx, func(e *node.Edit) error { return e.Remove(id) })
 		return err
 	})
 	return err

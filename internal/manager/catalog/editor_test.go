@@ -46,7 +46,7 @@ func TestReferencesCannotRace(t *testing.T) {
 		t.Errorf("taking a queue while it is removed: %v", err)
 	}
 	e = s.overtaken(func() error { return s.set(none, monitoring.Monitors, `[{"name":"late","on":"x-old","ping":{}}]`) })
-	_, err := e.ChangeRepository(t.Context(), func(e *repository.Edit) error { return e.Remove("x-old") })
+	_, err := e.ChangeRepository(t.Context(), func(e *node.Edit) error { return e.Remove("x-old") })
 	s.Must(err)
 	if len(s.dangling()) > 0 {
 		t.Errorf("dangling: %v", s.dangling())
@@ -63,7 +63,7 @@ func TestRefusedRemovalChangesNothing(t *testing.T) {
 		before = s.stored()
 		return nil
 	}), 0
-	_, err := e.ChangeRepository(t.Context(), func(e *repository.Edit) error {
+	_, err := e.ChangeRepository(t.Context(), func(e *node.Edit) error {
 		calls++
 		if calls > 1 {
 			return futago.Errorf(futago.CodeInvalid, "given up")

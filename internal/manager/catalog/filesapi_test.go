@@ -81,7 +81,7 @@ func (o *owners) answer(ctx context.Context, r *http.Request) ([]byte, error) {
 	case "POST /api/v1/repository/removals":
 		var ids []futago.FacilityID
 		_ = json.Unmarshal(body, &ids)
-		return replyWith(o.Editor().ChangeRepository(ctx, func(e *repository.Edit) (err error) {
+		return replyWith(o.Editor().ChangeRepository(ctx, func(e *node.Edit) (err error) {
 			for i := 0; err == nil && i < len(ids); i++ {
 				err = e.Remove(ids[i])
 			}

@@ -35,7 +35,7 @@ func Unfit(ctx context.Context, r record.Reader, units ...futago.JobUnit) (links
 		if t.Disabled || u.ID == "" {
 			continue
 		}
-		x, err := triggers.New(t, calendars)
+		x, err := trigger.New(t, calendars)
 		if err == nil {
 			err = x.Fits(u)
 		}

@@ -16,14 +16,14 @@ type IdleRules struct{ scan cachedScan[[]*futago.Fact] }
 // Report adds its advice to the status.
 func (l *IdleRules) Report(ctx context.Context, r *task.Replica, status *futago.ClusterStatus) {
 	facts, _ := l.scan.get(ctx, r, idleRules) // the scan of references reports unreadable rules
-	finding.Advise(status, facts...)
+	clusterfact.Advise(status, facts...)
 }
 
 func idleRules(ctx context.Context, r *task.Replica) (facts []*futago.Fact, _ error) {
 	rules, err := eventrule.Rules.All(ctx, r.Records())
 	for i := range rules {
 		if len(facts) < maxReported && rules[i].NeverRaises() {
-			facts = append(facts, finding.RuleNeverRaises.New(rules[i].Name))
+			facts = append(facts, clusterfact.RuleNeverRaises.New(rules[i].Name))
 		}
 	}
 	return facts, err

@@ -17,7 +17,7 @@ type InvertedLimits struct{ scan cachedScan[[]*futago.Fact] }
 func (l *InvertedLimits) Report(ctx context.Context, r *task.Replica, status *futago.ClusterStatus) {
 	facts, _ := l.scan.get(ctx, r, invertedLimits) // the scan of references reports unreadable monitors
 	for _, f := range facts {
-		finding.Advise(status, f)
+		clusterfact.Advise(status, f)
 	}
 }
 
@@ -25,7 +25,7 @@ func invertedLimits(ctx context.Context, r *task.Replica) (facts []*futago.Fact,
 	monitors, err := monitoring.Monitors.All(ctx, r.Records())
 	for _, m := range monitors {
 		for _, metric := range m.InferDirections() {
-			facts = append(facts, finding.InvertedLimit.New(m.Name, metric))
+			facts = append(facts, clusterfact.InvertedLimit.New(m.Name, metric))
 		}
 	}
 	return facts[:min(len(facts), maxReported)], err

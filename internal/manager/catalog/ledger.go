@@ -82,7 +82,7 @@ func price(k resource.Kind, d record.Doc, old priced) (p priced, err error) {
 }
 
 // refresh brings the ledger up to date, and returns the nodes that it covers. The caller holds the lock.
-func (l *ledger) refresh(ctx context.Context, r *task.Replica) (*repository.Index, error) {
+func (l *ledger) refresh(ctx context.Context, r *task.Replica) (*node.Index, error) {
 	if l.replica != r {
 		l.replica, l.accounts, l.nodeRevision = r, map[resource.Kind]*account{}, 0
 	}
@@ -139,9 +139,9 @@ func nodeBytes(n *futago.Node) int64 {
 	return facilityBytes + resource.Size(n) + indexedBytes*int64(len(n.HostNames)+len(n.Addresses))
 }
 
-func scopeBytes(x *repository.Index) (sum int64) {
+func scopeBytes(x *node.Index) (sum int64) {
 	for _, s := range x.Scopes() {
-		if !repository.BuiltIn(s.ID) {
+		if !node.BuiltIn(s.ID) {
 			listed := len(s.Nodes)
 			s.Nodes = nil
 			sum += facilityBytes + resource.Size(&s) + indexedBytes*int64(listed)
@@ -152,13 +152,13 @@ func scopeBytes(x *repository.Index) (sum int64) {
 
 // draft is the ledger as it would be after a change.
 type draft struct {
-	nodes     *repository.Index
+	nodes     *node.Index
 	nodeBytes int64
 	totals    map[resource.Kind]totals // of the kinds that change
 	entries   map[resource.Kind]map[string]priced
 }
 
-func (l *ledger) draft(x *repository.Index, p plan) (draft, error) {
+func (l *ledger) draft(x *node.Index, p plan) (draft, error) {
 	d := draft{x, l.nodeBytes, map[resource.Kind]totals{}, map[resource.Kind]map[string]priced{}}
 	for _, w := range p.batch.Writes {
 		k := resource.Catalog{Kinds: kinds.All}.KindOf(w)

@@ -25,7 +25,7 @@ const maxCommands = 6
 
 // leftovers names the credentials that nothing needs after a change, and the removed nodes that will return.
 // after reads the objects as the change leaves them.
-func (e Editor) leftovers(ctx context.Context, after record.Reader, x *repository.Index, c futago.RepositoryChange, ended []templates.EndedAccount) ([]string, error) {
+func (e Editor) leftovers(ctx context.Context, after record.Reader, x *node.Index, c futago.RepositoryChange, ended []templates.EndedAccount) ([]string, error) {
 	if len(c.Remove)+len(ended) == 0 {
 		return nil, nil
 	}
@@ -47,14 +47,14 @@ func (e Editor) leftovers(ctx context.Context, after record.Reader, x *repositor
 
 // credentialsLeft collects the credentials that a change leaves without a user, and the commands that remove them.
 type credentialsLeft struct {
-	nodes  *repository.Index
+	nodes  *node.Index
 	stored monitoring.CredentialSet
 	// holders counts the nodes, scopes and discoveries that name each credential.
 	holders         map[string]int
 	names, commands []string
 }
 
-func readCredentialsLeft(ctx context.Context, r record.Reader, next *repository.Index) (*credentialsLeft, error) {
+func readCredentialsLeft(ctx context.Context, r record.Reader, next *node.Index) (*credentialsLeft, error) {
 	list, err := monitoring.Credentials.All(ctx, r)
 	left := &credentialsLeft{nodes: next, stored: monitoring.NewCredentialSet(list), holders: map[string]int{}}
 	if err != nil || len(list) == 0 {
@@ -131,7 +131,7 @@ func (l *credentialsLeft) notes() []string {
 }
 
 // returningNodes warns of the removed nodes whose agents a registration rule would add to the repository next.
-func (e Editor) returningNodes(ctx context.Context, next *repository.Index, removed []futago.FacilityID) ([]string, error) {
+func (e Editor) returningNodes(ctx context.Context, next *node.Index, removed []futago.FacilityID) ([]string, error) {
 	if len(removed) == 0 || e.Agents == nil {
 		return nil, nil
 	}
@@ -165,7 +165,7 @@ func (e Editor) returningNodes(ctx context.Context, next *repository.Index, remo
 }
 
 // wouldRegister reports whether an agent's next poll would create a node.
-func wouldRegister(x *repository.Index, rules []futago.RegistrationRule, a *futago.AgentStatus) bool {
+func wouldRegister(x *node.Index, rules []futago.RegistrationRule, a *futago.AgentStatus) bool {
 	poll := futago.AgentPoll{HostNames: a.HostNames, Addresses: a.Addresses, Platform: a.Platform}
 	if served, _ := x.Agent(poll); len(served) > 0 || len(a.Facilities) > 0 {
 		return false

@@ -221,7 +221,7 @@ type DoubtfulOrigins struct{ scan cachedScan[[]*futago.Fact] }
 func (d *DoubtfulOrigins) Report(ctx context.Context, r *task.Replica, status *futago.ClusterStatus) {
 	facts, _ := d.scan.get(ctx, r, doubtfulOrigins) // the scan of references reports unreadable monitors
 	for _, f := range facts {
-		finding.Advise(status, f)
+		clusterfact.Advise(status, f)
 	}
 }
 
@@ -233,7 +233,7 @@ func doubtfulOrigins(ctx context.Context, r *task.Replica) (facts []*futago.Fact
 	for i := range s.Monitors {
 		m := &s.Monitors[i]
 		if m.From != nil && len(m.From.Candidates) > 0 {
-			facts = append(facts, finding.OriginUnknown.New(m.Name, human.Few(m.From.Candidates)))
+			facts = append(facts, clusterfact.OriginUnknown.New(m.Name, human.Few(m.From.Candidates)))
 		}
 	}
 	facts = append(facts, templates.NewSurvey(s.all, s.Site).DoubtfulExemptions()...)

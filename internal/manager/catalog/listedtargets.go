@@ -23,7 +23,7 @@ type ListedTargets struct{ scan cachedScan[[]*futago.Fact] }
 // Report adds its advice to the status.
 func (l *ListedTargets) Report(ctx context.Context, r *task.Replica, status *futago.ClusterStatus) {
 	facts, _ := l.scan.get(ctx, r, missedTargets) // the scan of references reports unreadable objects
-	finding.Advise(status, facts...)
+	clusterfact.Advise(status, facts...)
 }
 
 // listScrape is a monitor on one node that scrapes listed targets.
@@ -51,7 +51,7 @@ func missedTargets(ctx context.Context, r *task.Replica) ([]*futago.Fact, error)
 	for _, reader := range readers {
 		i := slices.IndexFunc(scrapes, reader.reads)
 		if i >= 0 && len(facts) < maxReported {
-			facts = append(facts, finding.TargetsMissed.New(reader.kind.Name, reader.name, scrapes[i].monitor, scrapes[i].node))
+			facts = append(facts, clusterfact.TargetsMissed.New(reader.kind.Name, reader.name, scrapes[i].monitor, scrapes[i].node))
 		}
 	}
 	return facts, nil

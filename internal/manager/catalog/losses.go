@@ -35,7 +35,7 @@ const maxSampledNodes = 20
 type aftermath struct {
 	Editor
 	writes        []record.Doc
-	before, after *repository.Index
+	before, after *node.Index
 	// removedNodes, and the checks of stoppedChecks, exist before and not after.
 	removedNodes  map[futago.FacilityID]bool
 	stoppedChecks map[check]bool
@@ -166,13 +166,13 @@ func (x *aftermath) compareMonitors(ctx context.Context, c futago.RepositoryChan
 	return err
 }
 
-func hasNode(x *repository.Index, id futago.FacilityID) bool {
+func hasNode(x *node.Index, id futago.FacilityID) bool {
 	_, found := x.Node(id)
 	return found
 }
 
 // takesNodesAway reports whether a change can stop the checks of a monitor that stays as it is.
-func takesNodesAway(x *repository.Index, c futago.RepositoryChange) bool {
+func takesNodesAway(x *node.Index, c futago.RepositoryChange) bool {
 	if c.Empty() {
 		return false
 	}
@@ -189,7 +189,7 @@ func keepsItsChecks(old, next *monitoring.Monitor) bool {
 }
 
 // checkedNodes returns the nodes of a monitor, and whether it checks each.
-func checkedNodes(m *monitoring.Monitor, x *repository.Index) map[futago.FacilityID]bool {
+func checkedNodes(m *monitoring.Monitor, x *node.Index) map[futago.FacilityID]bool {
 	nodes := map[futago.FacilityID]bool{}
 	if m == nil {
 		return nodes

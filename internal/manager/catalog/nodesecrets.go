@@ -12,7 +12,7 @@ import (
 )
 
 // checkNodeTargets refuses to keep a stored credential for a node that would receive it elsewhere.
-func checkNodeTargets(x *repository.Index, nodes []futago.Node) error {
+func checkNodeTargets(x *node.Index, nodes []futago.Node) error {
 	for i := range nodes {
 		n := &nodes[i]
 		old, exists := x.Node(n.ID)

@@ -15,7 +15,7 @@ import (
 )
 
 func (s site) addLinuxNode(id futago.FacilityID, address string) {
-	_, err := s.Editor().ChangeRepository(s.Context(), func(e *repository.Edit) error {
+	_, err := s.Editor().ChangeRepository(s.Context(), func(e *node.Edit) error {
 		return e.PutNode(futago.Node{ID: id, Platform: futago.PlatformLinux, Addresses: []netip.Addr{netip.MustParseAddr(address)}})
 	})
 	s.Must(err)

@@ -75,7 +75,7 @@ func changedRuns(ctx context.Context, r record.Reader, state futago.TriggerState
 	}
 	t.Disabled = false
 	calendars, _ := calendar.Compile(stored) // a trigger that needs an invalid one is invalid
-	compiled, err := triggers.New(t, calendars)
+	compiled, err := trigger.New(t, calendars)
 	if err != nil {
 		return nil, nil //nolint:nilerr // an invalid trigger has no runs
 	}

@@ -37,7 +37,7 @@ func checkRelayedMonitors(writes []record.Doc, mayWrite func(resource.Info) erro
 
 // checkRelays refuses a change of a relay, or of a node's relay, from a caller who may not write
 // monitors and credentials.
-func (e Editor) checkRelays(ctx context.Context, x *repository.Index, c futago.RepositoryChange) error {
+func (e Editor) checkRelays(ctx context.Context, x *node.Index, c futago.RepositoryChange) error {
 	mayWrite := resource.RequestOf(ctx).MayWrite
 	if mayWrite == nil {
 		return nil
@@ -78,7 +78,7 @@ func (e Editor) checkRelays(ctx context.Context, x *repository.Index, c futago.R
 
 // missingRelays warns of each via that names nothing. It is no error, because a large import
 // has its scopes in a later request than its nodes.
-func missingRelays(x *repository.Index, c futago.RepositoryChange) (notes []string) {
+func missingRelays(x *node.Index, c futago.RepositoryChange) (notes []string) {
 	vias := map[futago.FacilityID]bool{}
 	for i := range c.Nodes {
 		vias[c.Nodes[i].Via] = true

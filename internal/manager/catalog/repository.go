@@ -15,8 +15,8 @@ import (
 
 // ChangeRepository commits an edit of nodes and scopes in one entry, together with the monitors of the
 // templates that it names, and with what a removal does to other objects. It calls edit for each attempt.
-func (e Editor) ChangeRepository(ctx context.Context, edit func(*repository.Edit) error) ([]repository.Difference, error) {
-	differences := []repository.Difference{}
+func (e Editor) ChangeRepository(ctx context.Context, edit func(*node.Edit) error) ([]node.Difference, error) {
+	differences := []node.Difference{}
 	err := e.edit(ctx, func(ctx context.Context, repeated bool) (p plan, _ error) {
 		if repeated {
 			return p, nil
@@ -34,7 +34,7 @@ func (e Editor) ChangeRepository(ctx context.Context, edit func(*repository.Edit
 }
 
 // planSite plans an edit of the repository x together with the objects of templates.
-func (e Editor) planSite(ctx context.Context, x *repository.Index, draft *repository.Edit, writes *templates.Writes) (p plan, differences []repository.Difference, _ error) {
+func (e Editor) planSite(ctx context.Context, x *node.Index, draft *node.Edit, writes *templates.Writes) (p plan, differences []node.Difference, _ error) {
 	c, err := draft.Change()
 	c.Nodes = e.withoutUnchangedNodes(x, c)
 	differences = writes.Differences(x, c)
@@ -69,7 +69,7 @@ func (e Editor) planSite(ctx context.Context, x *repository.Index, draft *reposi
 }
 
 // checkChange refuses a change of nodes and scopes that the caller may not make.
-func (e Editor) checkChange(ctx context.Context, x *repository.Index, c futago.RepositoryChange) error {
+func (e Editor) checkChange(ctx context.Context, x *node.Index, c futago.RepositoryChange) error {
 	mayWrite := resource.RequestOf(ctx).MayWrite
 	if mayWrite != nil {
 		if err := mayWrite(kinds.Nodes.Info); err != nil {
@@ -83,7 +83,7 @@ func (e Editor) checkChange(ctx context.Context, x *repository.Index, c futago.R
 }
 
 // planObjects plans the objects of templates, and then what removals and departures do to all objects.
-func (e Editor) planObjects(ctx context.Context, x *repository.Index, c futago.RepositoryChange, differences []repository.Difference, writes *templates.Writes) (*overlay, error) {
+func (e Editor) planObjects(ctx context.Context, x *node.Index, c futago.RepositoryChange, differences []node.Difference, writes *templates.Writes) (*overlay, error) {
 	request := resource.RequestOf(ctx)
 	options := resource.Change{Force: request.Force, MayWrite: request.MayWrite, Assumed: request.Assumed, By: e.By}
 	o := e.newOverlay(x, c)
@@ -115,7 +115,7 @@ func (e Editor) planObjects(ctx context.Context, x *repository.Index, c futago.R
 	return o, err
 }
 
-func removed(x *repository.Index, c futago.RepositoryChange, differences []repository.Difference) (nodes, scopes []futago.FacilityID, _ error) {
+func removed(x *node.Index, c futago.RepositoryChange, differences []node.Difference) (nodes, scopes []futago.FacilityID, _ error) {
 	for _, id := range c.Remove {
 		_, node := x.Node(id)
 		if _, scope := x.Scope(id); !node && !scope {
@@ -123,9 +123,9 @@ func removed(x *repository.Index, c futago.RepositoryChange, differences []repos
 		}
 	}
 	for _, d := range differences {
-		if d.Effect == repository.Removed && d.Scope {
+		if d.Effect == node.Removed && d.Scope {
 			scopes = append(scopes, d.ID)
-		} else if d.Effect == repository.Removed {
+		} else if d.Effect == node.Removed {
 			nodes = append(nodes, d.ID)
 		}
 	}

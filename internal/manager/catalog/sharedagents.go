@@ -44,7 +44,7 @@ func (e Editor) warnOfSharedAgents(ctx context.Context, p *plan) error {
 }
 
 // getsHost reports whether a node gets names or addresses by which an agent could match it.
-func getsHost(before *repository.Index, n *futago.Node) bool {
+func getsHost(before *node.Index, n *futago.Node) bool {
 	old, _ := before.Node(n.ID)
 	same := slices.Equal(old.Addresses, n.Addresses) && slices.Equal(old.HostNames, n.HostNames)
 	return len(n.Addresses) > 0 && !same
@@ -64,7 +64,7 @@ func (e Editor) groupAddresses(ctx context.Context) (list []netip.Addr, _ error)
 
 // sharedAgent returns a warning for each node that a change adds to those of an agent.
 // named has the nodes that tokens reserve for other agents.
-func sharedAgent(a *futago.AgentStatus, before, after *repository.Index, floating []netip.Addr, named map[futago.FacilityID]bool) (warnings []*futago.Fact) {
+func sharedAgent(a *futago.AgentStatus, before, after *node.Index, floating []netip.Addr, named map[futago.FacilityID]bool) (warnings []*futago.Fact) {
 	if !a.Connected || len(a.Facilities) > 0 {
 		return nil
 	}
@@ -91,7 +91,7 @@ func sharedAgent(a *futago.AgentStatus, before, after *repository.Index, floatin
 
 // floats reports whether a node matches a host only by floating addresses. Those are the addresses of groups,
 // and those that a node with the names of several hosts shares with none of the host's other nodes.
-func floats(x *repository.Index, id futago.FacilityID, others []futago.FacilityID, ofHost, floating []netip.Addr) bool {
+func floats(x *node.Index, id futago.FacilityID, others []futago.FacilityID, ofHost, floating []netip.Addr) bool {
 	n, _ := x.Node(id)
 	for _, address := range n.Addresses {
 		if !slices.Contains(ofHost, address) || slices.Contains(floating, address) {

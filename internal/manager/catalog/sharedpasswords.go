@@ -55,7 +55,7 @@ func (e Editor) warnOfSharedPasswords(ctx context.Context, p *plan) error {
 }
 
 // passwordReceivers returns the nodes whose own agents get a monitor's secret, by a value that is the same for equal passwords.
-func (e Editor) passwordReceivers(x *repository.Index, m *monitoring.Monitor, set monitoring.CredentialSet) map[string][]futago.FacilityID {
+func (e Editor) passwordReceivers(x *node.Index, m *monitoring.Monitor, set monitoring.CredentialSet) map[string][]futago.FacilityID {
 	receivers := map[string][]futago.FacilityID{}
 	hasOwn := m.HasSecrets()
 	for _, n := range x.Members(m.On) {

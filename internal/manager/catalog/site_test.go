@@ -80,7 +80,7 @@ func decode[T any](tb testing.TB, text string) (v T) {
 
 func newSite(t *testing.T, v clusterversion.Version) site {
 	s := site{replicatest.NewSoloAt(t, siteTime, v)}
-	_, err := s.Editor().ChangeRepository(t.Context(), func(e *repository.Edit) error {
+	_, err := s.Editor().ChangeRepository(t.Context(), func(e *node.Edit) error {
 		return e.Import(futago.Repository{Nodes: decode[[]futago.Node](t, objects["nodes"]), Scopes: decode[[]futago.Scope](t, objects["scopes"])}, false)
 	})
 	s.Must(err)
@@ -90,7 +90,7 @@ func newSite(t *testing.T, v clusterversion.Version) site {
 		}
 	}
 	if v >= clusterversion.V3 {
-		_, err = s.Editor().ChangeRepository(t.Context(), func(e *repository.Edit) error {
+		_, err = s.Editor().ChangeRepository(t.Context(), func(e *node.Edit) error {
 			return e.PutNode(futago.Node{ID: "x-batch", Via: "x-host", Credentials: []string{"x-campus"}})
 		})
 		s.Must(err)
@@ -125,7 +125,7 @@ func (s site) remove(r *resource.Request, k resource.Kind, name string) error {
 	if k != kinds.Nodes && k != kinds.Scopes {
 		return s.change(s.Editor(), r, k, resource.Change{Remove: name})
 	}
-	_, err := s.Editor().ChangeRepository(resource.WithRequest(s.Context(), r), func(e *repository.Edit) error { return e.Remove(futago.FacilityID(name)) })
+	_, err := s.Editor().ChangeRepository(resource.WithRequest(s.Context(), r), func(e *node.Edit) error { return e.Remove(futago.FacilityID(name)) })
 	return err
 }
 

@@ -327,7 +327,7 @@ func (e *editing) addToExport(edited string) string {
 
 // step makes one edit, and describes it.
 func (e *editing) step() string {
-	name, node := pick(e.rand, slices.Sorted(maps.Keys(e.templates))...), pick(e.rand, modelNodes...)
+	name, nodeID := pick(e.rand, slices.Sorted(maps.Keys(e.templates))...), pick(e.rand, modelNodes...)
 	t, site := e.templates[name], declared{owners: e.owners}
 	what := pick(e.rand, "command", "command", "command", "list", "list", "set", "set", "declare", "update", "copy", "scope", "by hand", "by hand", "disable",
 		"apply", "apply", "apply", "clash", "clash", "override", "override", "export", "job", "job", "named", "named", "named", "rename", "rename", "edited export", "old export",
@@ -335,12 +335,12 @@ func (e *editing) step() string {
 	var detail string
 	switch what {
 	case "command":
-		detail = e.command(name, node)
+		detail = e.command(name, nodeID)
 	case "list":
-		e.swap(node, true)
-		detail = fmt.Sprint(e.listOf(node).Templates)
-		e.edit(func(r *repository.Edit) error {
-			return r.Import(futago.Repository{Nodes: []futago.Node{e.listOf(node)}}, false)
+		e.swap(nodeID, true)
+		detail = fmt.Sprint(e.listOf(nodeID).Templates)
+		e.edit(func(r *node.Edit) error {
+			return r.Import(futago.Repository{Nodes: []futago.Node{e.listOf(nodeID)}}, false)
 		})
 	case "set", "declare":
 		t.definition, site.released = e.revised(t.definition), what == "set"
@@ -353,9 +353,9 @@ func (e *editing) step() string {
 		e.update(templates.TemplateUpdate{Template: name})
 		t.follow()
 	case "clash":
-		detail = e.clash(name, node)
+		detail = e.clash(name, nodeID)
 	case "override":
-		e.override(name, node)
+		e.override(name, nodeID)
 	case "export":
 		detail = e.addToExport(name)
 	case "edited export":
@@ -363,13 +363,13 @@ func (e *editing) step() string {
 	case "old export":
 		detail = e.applyOldExport(name)
 	case "rename node":
-		e.renameNode(node)
+		e.renameNode(nodeID)
 	case "listed export":
-		detail = e.editListInExport(node)
+		detail = e.editListInExport(nodeID)
 	case "job":
-		detail = e.commandBesideJob(name, node)
+		detail = e.commandBesideJob(name, nodeID)
 	case "named":
-		detail = e.secondService(name, node)
+		detail = e.secondService(name, nodeID)
 	case "rename":
 		detail = e.rename(name)
 	case "copy":
@@ -381,13 +381,13 @@ func (e *editing) step() string {
 		e.Must(err)
 		t.scoped = new(t.definition)
 	case "by hand":
-		detail = e.writeByHand(node)
+		detail = e.writeByHand(nodeID)
 	case "disable":
 		e.disable(name)
 	case "apply":
-		detail = e.apply(name, node)
+		detail = e.apply(name, nodeID)
 	}
-	return fmt.Sprint(what, " ", name, " ", node, " ", detail)
+	return fmt.Sprint(what, " ", name, " ", nodeID, " ", detail)
 }
 
 func (e *editing) addTemplate(name string, d definition) {

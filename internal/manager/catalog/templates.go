@@ -53,7 +53,7 @@ func (e Editor) UseTemplate(ctx context.Context, in templates.TemplateIntent) (o
 	return out, err
 }
 
-func (e Editor) planIntent(ctx context.Context, x *repository.Index, in *templates.TemplateIntent) (none templates.Plan, _ error) {
+func (e Editor) planIntent(ctx context.Context, x *node.Index, in *templates.TemplateIntent) (none templates.Plan, _ error) {
 	site, err := readSite(ctx, e.Replica.Records(), x, e.version())
 	if err != nil {
 		return none, err
@@ -78,7 +78,7 @@ func (e Editor) planIntent(ctx context.Context, x *repository.Index, in *templat
 }
 
 // editWithTemplates makes an edit of nodes and scopes in which each node keeps its templates, or gets those that it names.
-func (e Editor) editWithTemplates(ctx context.Context, x *repository.Index, draft *repository.Edit, edit func(*repository.Edit) error) (none templates.Writes, _ error) {
+func (e Editor) editWithTemplates(ctx context.Context, x *node.Index, draft *node.Edit, edit func(*node.Edit) error) (none templates.Writes, _ error) {
 	var unreadable error
 	site := sync.OnceValue(func() (s templateSite) { // most edits do not need it
 		s, unreadable = readSite(ctx, e.Replica.Records(), x, e.version())

@@ -59,23 +59,23 @@ func (o *owners) request(change func(context.Context) error) (warnings string, _
 	return o.warnings, err
 }
 
-func (o *owners) tryEdit(edit func(*repository.Edit) error) (string, error) {
+func (o *owners) tryEdit(edit func(*node.Edit) error) (string, error) {
 	return o.request(func(ctx context.Context) error {
 		_, err := o.Editor().ChangeRepository(ctx, edit)
 		return err
 	})
 }
 
-func (o *owners) edit(edit func(*repository.Edit) error) string {
+func (o *owners) edit(edit func(*node.Edit) error) string {
 	o.Helper()
 	warnings, err := o.tryEdit(edit)
 	o.Must(err)
 	return warnings
 }
 
-func importing(doc string, prune bool) func(*repository.Edit) error {
-	return func(e *repository.Edit) error {
-		r, err := repository.ReadYAML(strings.NewReader(doc))
+func importing(doc string, prune bool) func(*node.Edit) error {
+	return func(e *node.Edit) error {
+		r, err := node.ReadYAML(strings.NewReader(doc))
 		if err != nil {
 			return err
 		}
@@ -136,11 +136,11 @@ func newShop(t *testing.T) *owners {
 }
 
 func TestWriteThatDoesNotNameTemplatesLeavesThem(t *testing.T) {
-	for name, edit := range map[string]func(*repository.Edit) error{
-		"other scopes":       func(e *repository.Edit) error { return e.Join("shop", []futago.FacilityID{"WEB"}) },
+	for name, edit := range map[string]func(*node.Edit) error{
+		"other scopes":       func(e *node.Edit) error { return e.Join("shop", []futago.FacilityID{"WEB"}) },
 		"only a description": importing(`nodes: [{id: shop, description: new}]`, false),
 		"a pruning import":   importing(`nodes: [{id: shop}]`, true),
-		"a table": func(e *repository.Edit) error {
+		"a table": func(e *node.Edit) error {
 			return e.ImportCSV(strings.NewReader("id,scopes,variable.url\nshop,WEB,\n"))
 		},
 	} {
@@ -158,10 +158,10 @@ func TestWriteThatDoesNotNameTemplatesLeavesThem(t *testing.T) {
 }
 
 func TestExplicitRemovalsDropATemplate(t *testing.T) {
-	for name, edit := range map[string]func(*repository.Edit) error{
-		"from the scope": func(e *repository.Edit) error { return e.PutScope(futago.Scope{ID: "web-site"}) },
+	for name, edit := range map[string]func(*node.Edit) error{
+		"from the scope": func(e *node.Edit) error { return e.PutScope(futago.Scope{ID: "web-site"}) },
 		"from the list":  importing(`nodes: [{id: shop, templates: {}}]`, false),
-		"the node":       func(e *repository.Edit) error { return e.Remove("shop") },
+		"the node":       func(e *node.Edit) error { return e.Remove("shop") },
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := newShop(t)
@@ -188,17 +188,17 @@ func TestPauseOutlastsWrites(t *testing.T) {
 
 // A script reads a node, changes the URL in one of its two places, and writes it back.
 func TestVariableInTwoPlaces(t *testing.T) {
-	const node = `nodes: [{id: shop, variables: {url: "http://%s.test/"}, templates: {web-site: {url: "http://%s.test/"}}}]`
+	const shopNode = `nodes: [{id: shop, variables: {url: "http://%s.test/"}, templates: {web-site: {url: "http://%s.test/"}}}]`
 	o := newShop(t)
-	o.warned(o.edit(importing(fmt.Sprintf(node, "a", "shop"), false)), "state it once")
+	o.warned(o.edit(importing(fmt.Sprintf(shopNode, "a", "shop"), false)), "state it once")
 	o.want("shop", `{"web-site":{"url":"http://a.test/"}}`)
-	o.warned(o.edit(importing(fmt.Sprintf(node, "a", "b"), false)), "")
+	o.warned(o.edit(importing(fmt.Sprintf(shopNode, "a", "b"), false)), "")
 	o.want("shop", `{"web-site":{"url":"http://b.test/"}}`)
-	_, err := o.tryEdit(importing(fmt.Sprintf(node, "c", "d"), false))
+	_, err := o.tryEdit(importing(fmt.Sprintf(shopNode, "c", "d"), false))
 	if futago.CodeOf(err) != futago.CodeInvalid {
 		t.Errorf("two new values: %v", err)
 	}
-	o.warned(o.edit(func(e *repository.Edit) error {
+	o.warned(o.edit(func(e *node.Edit) error {
 		return e.ImportCSV(strings.NewReader("id,variable.URL\nshop,http://c.test/\n"))
 	}), "variable URL of node shop has no effect")
 }
@@ -313,7 +313,7 @@ func TestRandomListsOfTemplates(t *testing.T) {
 				}
 				nodes = append(nodes, n)
 			}
-			write := func(e *repository.Edit) error { return e.Import(futago.Repository{Nodes: slices.Clone(nodes)}, false) }
+			write := func(e *node.Edit) error { return e.Import(futago.Repository{Nodes: slices.Clone(nodes)}, false) }
 			o.edit(write)
 			for id, want := range have {
 				got := o.of(id)

@@ -59,7 +59,7 @@ func TestTemplateLeavesTheSitesScope(t *testing.T) {
 	d.warned(d.use("own", "web1", templates.Drop, nil), "")
 	d.wantMembers("own", "[web1]")
 	d.wantChecks("db3 tcp 81")
-	d.edit(func(e *repository.Edit) error { return e.Join("web1", []futago.FacilityID{"SHOP"}) })
+	d.edit(func(e *node.Edit) error { return e.Join("web1", []futago.FacilityID{"SHOP"}) })
 	d.wantMembers("own", "[]")
 }
 
@@ -250,7 +250,7 @@ func TestRemovalsNameTheCredentialsThatTheyLeave(t *testing.T) {
 	drop.Use = "5433"
 	d.warned(d.intend(drop), "run futago node set db3 --credential 'postgres-db3' && futago credential remove postgres-db3-5433")
 	d.stores(monitoring.Credentials, "postgres-db3-5433", `"use":"5433"`)
-	d.warned(d.edit(func(e *repository.Edit) error { return e.Remove("db3") }), "futago credential remove postgres-db3-5433 && futago credential remove postgres-db3")
+	d.warned(d.edit(func(e *node.Edit) error { return e.Remove("db3") }), "futago credential remove postgres-db3-5433 && futago credential remove postgres-db3")
 }
 
 func TestNamedUseIsRefusedWhereItCannotWork(t *testing.T) {
@@ -277,7 +277,7 @@ func TestRemovedNodeThatARuleBringsBack(t *testing.T) {
 			return decode[[]futago.AgentStatus](t, `[{"id":"a1","connected":true,"host_names":["old1"],"addresses":["192.0.2.7"],"platform":"linux","serves":["old1"]}]`), nil
 		}
 		warnings, err := o.request(func(ctx context.Context) error {
-			_, err := editor.ChangeRepository(ctx, func(e *repository.Edit) error { return e.Remove("old1") })
+			_, err := editor.ChangeRepository(ctx, func(e *node.Edit) error { return e.Remove("old1") })
 			return err
 		})
 		o.Must(err)

@@ -26,12 +26,12 @@ type templateSite struct {
 func (e Editor) version() clusterversion.Version { return e.Replica.Machine.Version() }
 
 // readSite reads the templates with their monitors and dependencies. Secrets are masked.
-func readSite(ctx context.Context, r record.Reader, x *repository.Index, v clusterversion.Version) (templateSite, error) {
+func readSite(ctx context.Context, r record.Reader, x *node.Index, v clusterversion.Version) (templateSite, error) {
 	return readSiteWith(ctx, r, x, v, decodeMonitor)
 }
 
 // viewSite is [readSite] for a caller that changes nothing inside a monitor, and so can share it with others.
-func viewSite(ctx context.Context, r record.Reader, x *repository.Index, v clusterversion.Version) (templateSite, error) {
+func viewSite(ctx context.Context, r record.Reader, x *node.Index, v clusterversion.Version) (templateSite, error) {
 	reading := newSharedReading()
 	s, err := readSiteWith(ctx, r, x, v, reading.decode)
 	if err == nil {
@@ -40,7 +40,7 @@ func viewSite(ctx context.Context, r record.Reader, x *repository.Index, v clust
 	return s, err
 }
 
-func readSiteWith(ctx context.Context, r record.Reader, x *repository.Index, v clusterversion.Version, decode monitorDecoder) (s templateSite, err error) {
+func readSiteWith(ctx context.Context, r record.Reader, x *node.Index, v clusterversion.Version, decode monitorDecoder) (s templateSite, err error) {
 	if s.library, err = readLibrary(ctx, r, v); err != nil {
 		return s, err
 	}
@@ -82,7 +82,7 @@ type Owners struct{ last atomic.Pointer[ownersAt] }
 
 type ownersAt struct {
 	templates.Survey
-	index   *repository.Index
+	index   *node.Index
 	step    uint64
 	version clusterversion.Version
 }

@@ -40,7 +40,7 @@ func (e Editor) withoutUnchanged(ctx context.Context, k resource.Kind, writes []
 }
 
 // withoutUnchangedNodes leaves out the nodes that repeat their stored secrets in plain text.
-func (e Editor) withoutUnchangedNodes(x *repository.Index, c futago.RepositoryChange) []futago.Node {
+func (e Editor) withoutUnchangedNodes(x *node.Index, c futago.RepositoryChange) []futago.Node {
 	return slices.DeleteFunc(c.Nodes, func(n futago.Node) bool {
 		old, exists := x.Node(n.ID)
 		if !exists || slices.Contains(c.Remove, n.ID) {

@@ -37,7 +37,7 @@ func (u Unreadable) finding() *futago.Fact {
 	if len(u.Names) > maxNamed {
 		more = strconv.Itoa(len(u.Names) - maxNamed)
 	}
-	return finding.SecretsUnreadable.New(u.Kind.Name, names, more)
+	return clusterfact.SecretsUnreadable.New(u.Kind.Name, names, more)
 }
 
 // FindUnreadable tries every secret of the configuration.
@@ -85,10 +85,10 @@ type Secrets struct{ scan cachedScan[[]Unreadable] }
 func (s *Secrets) Report(ctx context.Context, r *task.Replica, keys resource.Keys, st *futago.ClusterStatus) {
 	list, err := s.scan.get(ctx, r, func(ctx context.Context, r *task.Replica) ([]Unreadable, error) { return FindUnreadable(ctx, r, keys) })
 	if err != nil {
-		finding.AdviseText(st, "secrets cannot be checked: "+err.Error())
+		clusterfact.AdviseText(st, "secrets cannot be checked: "+err.Error())
 	}
 	for _, u := range list {
-		finding.Add(st, u.finding())
+		clusterfact.Add(st, u.finding())
 		for _, name := range u.Names {
 			st.UnreadableSecrets = append(st.UnreadableSecrets, strings.TrimSuffix(u.Kind.Plural, "/"+name)+"/"+name)
 		}

@@ -114,7 +114,7 @@ func (x *aftermath) findWorkOfUnit(ctx context.Context, list []work.UnfinishedWo
 	page, err := x.Replica.Store.Sessions(ctx, futago.SessionQuery{Unit: unit, Limit: 10})
 	hadDays := slices.ContainsFunc(page.Sessions, func(h futago.SessionHead) bool { return !h.Trigger.Due.IsZero() && h.Trigger.Run == "" })
 	if hadDays {
-		x.addSaid(effect.LostDays, objectOf(kinds.JobUnits, string(unit)), owed.ForgetsDays.New(unit))
+		x.addSaid(effect.LostDays, objectOf(kinds.JobUnits, string(unit)), workfact.ForgetsDays.New(unit))
 	}
 	return err
 }
@@ -129,7 +129,7 @@ func (e Editor) twinsOf(ctx context.Context, added *futago.Trigger) (notes []str
 		sameFiles := t.File != nil && t.File.On == added.File.On && t.File.Path == added.File.Path
 		isPruned := slices.Contains(resource.RequestOf(ctx).Assumed, resource.Target{Class: kinds.PrunedTrigger, Name: t.Name})
 		if sameFiles && !t.Disabled && !isPruned {
-			notes = append(notes, fact.Text(owed.AlsoWatched.New(t.Name, t.File.Path)))
+			notes = append(notes, fact.Text(workfact.AlsoWatched.New(t.Name, t.File.Path)))
 		}
 	}
 	return notes, err
@@ -160,7 +160,7 @@ func (e Editor) givenUpWith(ctx context.Context, list []work.UnfinishedWork, uni
 	had := work.Leaves(&stored.Job)
 	added := slices.DeleteFunc(stays, func(id futago.JobID) bool { return slices.Contains(had, id) })
 	if len(added) > 0 {
-		said = fact.All(said, owed.RunsNewJobs.New(work.Names(added)))
+		said = fact.All(said, workfact.RunsNewJobs.New(work.Names(added)))
 	}
 	return said, err
 }

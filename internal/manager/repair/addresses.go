@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	movedPattern recovery.Pattern = "new-address"
-	setAddresses recovery.Action  = "set-addresses"
+	movedPattern diagnosis.Pattern = "new-address"
+	setAddresses diagnosis.Action  = "set-addresses"
 )
 
 func (o *Options) checkAddresses() error {
@@ -31,7 +31,7 @@ func (o *Options) checkAddresses() error {
 // move is a change of one member's addresses.
 type move struct {
 	member futago.MemberID
-	to     cluster.Addresses
+	to     member.Addresses
 }
 
 // moves lists where the operator's addresses differ from the recorded ones. The
@@ -49,7 +49,7 @@ func (h *host) moves() (list []move) {
 	if h.node.Member != futago.MemberW {
 		a.API = cmp.Or(h.o.Addresses.API, a.API)
 	}
-	if a != old || h.o.Addresses != (cluster.Addresses{}) && h.was.Revision > old.Revision {
+	if a != old || h.o.Addresses != (member.Addresses{}) && h.was.Revision > old.Revision {
 		// The clock keeps revisions rising on a disk that was reverted.
 		a.Revision = max(old.Revision+2, h.was.Revision+1, uint64(max(0, time.Now().UnixMilli())))
 		list = append(list, move{h.node.Member, a})
@@ -58,9 +58,9 @@ func (h *host) moves() (list []move) {
 }
 
 // planMove applies --cluster, --address and --peer to an intact member.
-func (h *host) planMove(f *recovery.Facts) (p recovery.Plan, ok bool) {
+func (h *host) planMove(f *diagnosis.Facts) (p diagnosis.Plan, ok bool) {
 	moves := h.moves()
-	if f.Directory != recovery.DirectoryMember || f.Other.Refuses || h.moved || len(moves) == 0 {
+	if f.Directory != diagnosis.DirectoryMember || f.Other.Refuses || h.moved || len(moves) == 0 {
 		return p, false
 	}
 	var found []string
@@ -70,15 +70,15 @@ func (h *host) planMove(f *recovery.Facts) (p recovery.Plan, ok bool) {
 			found = append(found, fmt.Sprintf("Its API is at %s.", m.to.API))
 		}
 	}
-	p = recovery.Plan{Pattern: movedPattern, Found: strings.Join(found, " "), Loss: "nothing"}
-	p.Steps = []recovery.Step{{Do: setAddresses, Text: "record the addresses, and update this host's certificate"}}
+	p = diagnosis.Plan{Pattern: movedPattern, Found: strings.Join(found, " "), Loss: "nothing"}
+	p.Steps = []diagnosis.Step{{Do: setAddresses, Text: "record the addresses, and update this host's certificate"}}
 	if f.Controller {
-		p.Steps = []recovery.Step{{Do: recovery.Rest, Text: "stop the manager process"}, p.Steps[0], {Do: recovery.Resume, Text: "restart the manager process"}}
+		p.Steps = []diagnosis.Step{{Do: diagnosis.Rest, Text: "stop the manager process"}, p.Steps[0], {Do: diagnosis.Resume, Text: "restart the manager process"}}
 	}
 	return p, true
 }
 
-func (h *host) applyMoves(d *cluster.Dir) error {
+func (h *host) applyMoves(d *member.Dir) error {
 	h.node, h.moved = d.Node(), true
 	for _, m := range h.moves() {
 		if _, err := d.AddMember(m.member, m.to); err != nil {

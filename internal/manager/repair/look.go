@@ -32,10 +32,10 @@ import (
 // host is what is known of the host that is being mended.
 type host struct {
 	o      Options
-	node   cluster.Node // as far as it can be read
-	keys   *cluster.Keys
+	node   member.Node // as far as it can be read
+	keys   *member.Keys
 	other  futago.MemberID // who can take it back
-	was    cluster.Addresses
+	was    member.Addresses
 	moved  bool // the operator's addresses have been recorded
 	led    bool // this manager led when it was last checked, and so lacks nothing
 	halted *applyfault.PanicError
@@ -46,9 +46,9 @@ type host struct {
 }
 
 // look gathers the facts.
-func (h *host) look(ctx context.Context) (f recovery.Facts, err error) {
+func (h *host) look(ctx context.Context) (f diagnosis.Facts, err error) {
 	dir := h.o.Config.DataDir
-	f = recovery.Facts{Dir: dir, Start: h.start(), Service: h.o.Service != "", Lost: h.o.Lost, Register: h.o.Register != ""}
+	f = diagnosis.Facts{Dir: dir, Start: h.start(), Service: h.o.Service != "", Lost: h.o.Lost, Register: h.o.Register != ""}
 	f.ConfirmedOff = h.o.ConfirmOff != ""
 	if f.Directory, err = h.identify(); err != nil {
 		if f.Directory == "" {
@@ -71,7 +71,7 @@ func (h *host) look(ctx context.Context) (f recovery.Facts, err error) {
 	}
 	h.askManager(ctx, &f)
 	h.led = f.Status != nil && f.Status.Leader == f.Member
-	if f.Directory == recovery.DirectoryMember {
+	if f.Directory == diagnosis.DirectoryMember {
 		h.lookAtVote(ctx, &f)
 	}
 	err = h.lookAtHistory(ctx, &f)
@@ -80,47 +80,47 @@ func (h *host) look(ctx context.Context) (f recovery.Facts, err error) {
 
 // identify reads who this host is. An error with a kind of content says why it is no
 // whole member.
-func (h *host) identify() (recovery.Directory, error) {
+func (h *host) identify() (diagnosis.Directory, error) {
 	dir := h.o.Config.DataDir
 	var err error
-	h.node, h.keys, err = cluster.Salvage(dir)
+	h.node, h.keys, err = member.Salvage(dir)
 	if errors.Is(err, fs.ErrPermission) {
 		return "", futago.Errorf(futago.CodeForbidden, "%s cannot be read", dir).WithAction("run this as root").Wrap(err)
 	}
-	d, err := cluster.OpenShared(dir)
+	d, err := member.OpenShared(dir)
 	switch {
 	case err == nil:
 		h.node, h.keys = d.Node(), d.Keys()
 		if err := h.node.Runnable(); err != nil {
-			return recovery.DirectoryDamaged, err
+			return diagnosis.DirectoryDamaged, err
 		}
-		return recovery.DirectoryMember, nil
+		return diagnosis.DirectoryMember, nil
 	case futago.CodeOf(err) == futago.CodeIncompatible:
-		return recovery.DirectoryNewer, err
+		return diagnosis.DirectoryNewer, err
 	case futago.CodeOf(err) != futago.CodeNotFound:
-		return recovery.DirectoryDamaged, err
+		return diagnosis.DirectoryDamaged, err
 	}
 	for _, name := range []string{"pki", "raft.db", "state.db"} {
 		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
-			return recovery.DirectoryDamaged, futago.Errorf(futago.CodeCorrupt, "%s holds %s of a member, but not node.json, which identifies it", dir, name)
+			return diagnosis.DirectoryDamaged, futago.Errorf(futago.CodeCorrupt, "%s holds %s of a member, but not node.json, which identifies it", dir, name)
 		}
 	}
-	return recovery.DirectoryEmpty, nil
+	return diagnosis.DirectoryEmpty, nil
 }
 
 // token finds the join token to use, and what it tells of this host.
-func (h *host) token(f *recovery.Facts) error {
+func (h *host) token(f *diagnosis.Facts) error {
 	if h.o.Token == "" {
-		h.o.Token = cluster.PendingToken(h.o.Config.DataDir)
+		h.o.Token = member.PendingToken(h.o.Config.DataDir)
 	}
 	if h.o.Token == "" {
 		return nil
 	}
-	m, was, err := cluster.ReadJoinToken(h.o.Token)
+	m, was, err := member.ReadJoinToken(h.o.Token)
 	if err != nil {
 		return err
 	}
-	if f.Directory != recovery.DirectoryEmpty && f.Member != "" && f.Member != m {
+	if f.Directory != diagnosis.DirectoryEmpty && f.Member != "" && f.Member != m {
 		return futago.Errorf(futago.CodeInvalid, "the token is for member %s, and this is the host of member %s", m, f.Member).
 			WithAction("use it on the right host, or issue one for this: futago token join --member %s", f.Member)
 	}
@@ -169,13 +169,13 @@ func (h *host) dialer() *link.Dialer {
 
 // askOther asks the manager that could take this host back: the one that leads, if
 // there is a choice.
-func (h *host) askOther(ctx context.Context, o *recovery.Other) {
+func (h *host) askOther(ctx context.Context, o *diagnosis.Other) {
 	d := h.dialer()
 	for _, id := range []futago.MemberID{futago.MemberA, futago.MemberB} {
 		if id == h.node.Member || o.Leads {
 			continue
 		}
-		*o = recovery.Other{Member: id}
+		*o = diagnosis.Other{Member: id}
 		if d == nil {
 			continue
 		}
@@ -198,7 +198,7 @@ func (h *host) askOther(ctx context.Context, o *recovery.Other) {
 }
 
 // askSelf asks the third member, which has no API.
-func (h *host) askSelf(ctx context.Context, f *recovery.Facts) {
+func (h *host) askSelf(ctx context.Context, f *diagnosis.Facts) {
 	if d := h.dialer(); d != nil && f.Controller {
 		if r, err := manager.Ask(ctx, d, futago.MemberW); err == nil {
 			f.State, f.Detail, f.DetailFact = r.Local.State, r.Local.Detail, r.Local.DetailFact
@@ -207,7 +207,7 @@ func (h *host) askSelf(ctx context.Context, f *recovery.Facts) {
 }
 
 // askManager asks this host's manager for the status.
-func (h *host) askManager(ctx context.Context, f *recovery.Facts) {
+func (h *host) askManager(ctx context.Context, f *diagnosis.Facts) {
 	c, err := h.client()
 	if err != nil || !f.Controller {
 		return
@@ -258,14 +258,14 @@ func (h *host) client() (*client.Client, error) {
 }
 
 // lookAtVote reads the register as this host's manager does.
-func (h *host) lookAtVote(ctx context.Context, f *recovery.Facts) {
-	if h.node.ThirdVote != cluster.ThirdVoteRegister {
+func (h *host) lookAtVote(ctx context.Context, f *diagnosis.Facts) {
+	if h.node.ThirdVote != member.ThirdVoteRegister {
 		return
 	}
 	v := &f.Vote
-	v.Register, v.State = true, recovery.VoteSilent
+	v.Register, v.State = true, diagnosis.VoteSilent
 	fail := func(err error) { v.Problem = err.Error() }
-	d, err := cluster.OpenShared(h.o.Config.DataDir)
+	d, err := member.OpenShared(h.o.Config.DataDir)
 	if err != nil {
 		fail(err)
 		return
@@ -283,7 +283,7 @@ func (h *host) lookAtVote(ctx context.Context, f *recovery.Facts) {
 	v.Address, v.Isolation = choice.Address(), choice.Kind() == registers.KindIsolation || choice.Kind() == rule.Kind
 	if v.Isolation { // only the managers can tell
 		if f.Status != nil && f.Status.ThirdVote.Reachable {
-			v.State, v.Holders = recovery.VoteFine, f.Status.ThirdVote.Holders
+			v.State, v.Holders = diagnosis.VoteFine, f.Status.ThirdVote.Holders
 		}
 		return
 	}
@@ -296,13 +296,13 @@ func (h *host) lookAtVote(ctx context.Context, f *recovery.Facts) {
 	rec, why, err := raftfsm.Look(ctx, d, reg)
 	switch {
 	case futago.CodeOf(err) == futago.CodeCorrupt:
-		v.State, v.Problem = recovery.VoteDamaged, err.Error()
+		v.State, v.Problem = diagnosis.VoteDamaged, err.Error()
 	case err != nil:
 		fail(err)
 	case why == rules.ReasonWentBack || why == rules.ReasonOtherHistory:
-		v.State, v.Problem = recovery.VoteLost, string(why)
+		v.State, v.Problem = diagnosis.VoteLost, string(why)
 	default:
-		v.State = recovery.VoteFine
+		v.State = diagnosis.VoteFine
 		if b, err := rec.Holders.MarshalText(); err == nil {
 			v.Holders = string(b)
 		}

@@ -14,12 +14,12 @@ import (
 )
 
 // member makes the data directory of a manager that does not run.
-func member(t *testing.T) string {
+func newMember(t *testing.T) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "data")
-	d, err := cluster.Init(cluster.InitOptions{
-		Dir: dir, ClusterName: "test", ThirdVote: cluster.ThirdVoteManager, Now: time.Now(),
-		Addresses: cluster.Addresses{Cluster: "127.0.0.1:7701", API: "127.0.0.1:7700"},
+	d, err := member.Init(member.InitOptions{
+		Dir: dir, ClusterName: "test", ThirdVote: member.ThirdVoteManager, Now: time.Now(),
+		Addresses: member.Addresses{Cluster: "127.0.0.1:7701", API: "127.0.0.1:7700"},
 	})
 	if err == nil {
 		err = d.Close()
@@ -42,32 +42,32 @@ func TestIdentify(t *testing.T) {
 	for _, test := range []struct {
 		name   string
 		change func(dir string)
-		want   recovery.Directory
+		want   diagnosis.Directory
 		member futago.MemberID
 		keys   bool
 	}{
-		{"whole", func(string) {}, recovery.DirectoryMember, "a", true},
-		{"missing", func(dir string) { must(t, os.RemoveAll(dir)) }, recovery.DirectoryEmpty, "", false},
-		{"only the certificate", func(dir string) { must(t, os.Remove(filepath.Join(dir, "node.json"))) }, recovery.DirectoryDamaged, "a", true},
-		{"no certificate", func(dir string) { must(t, os.RemoveAll(filepath.Join(dir, "pki"))) }, recovery.DirectoryDamaged, "a", false},
-		{"damaged", func(dir string) { must(t, os.WriteFile(filepath.Join(dir, "node.json"), []byte("x"), 0o600)) }, recovery.DirectoryDamaged, "a", true},
+		{"whole", func(string) {}, diagnosis.DirectoryMember, "a", true},
+		{"missing", func(dir string) { must(t, os.RemoveAll(dir)) }, diagnosis.DirectoryEmpty, "", false},
+		{"only the certificate", func(dir string) { must(t, os.Remove(filepath.Join(dir, "node.json"))) }, diagnosis.DirectoryDamaged, "a", true},
+		{"no certificate", func(dir string) { must(t, os.RemoveAll(filepath.Join(dir, "pki"))) }, diagnosis.DirectoryDamaged, "a", false},
+		{"damaged", func(dir string) { must(t, os.WriteFile(filepath.Join(dir, "node.json"), []byte("x"), 0o600)) }, diagnosis.DirectoryDamaged, "a", true},
 		{"newer", func(dir string) {
 			must(t, atomicfile.WriteSummed(filepath.Join(dir, "node.json"), []byte(`{"format":99}`), 0o600))
-		}, recovery.DirectoryNewer, "a", true},
-		{"set aside", func(dir string) { _, err := cluster.SetAside(dir, time.Now()); must(t, err) }, recovery.DirectoryEmpty, "a", true},
+		}, diagnosis.DirectoryNewer, "a", true},
+		{"set aside", func(dir string) { _, err := member.SetAside(dir, time.Now()); must(t, err) }, diagnosis.DirectoryEmpty, "a", true},
 		{"imported into the cluster", func(dir string) {
-			d, err := cluster.Open(dir)
+			d, err := member.Open(dir)
 			must(t, err)
 			must(t, d.Retire(time.Now()))
 			must(t, d.Close())
-		}, recovery.DirectoryDamaged, "a", true},
+		}, diagnosis.DirectoryDamaged, "a", true},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			dir := member(t)
+			dir := newMember(t)
 			test.change(dir)
 			h := &host{o: Options{Config: config.Config{DataDir: dir}}}
 			got, err := h.identify()
-			if got != test.want || (err == nil) != (got == recovery.DirectoryMember || got == recovery.DirectoryEmpty) {
+			if got != test.want || (err == nil) != (got == diagnosis.DirectoryMember || got == diagnosis.DirectoryEmpty) {
 				t.Errorf("it is %q: %v", got, err)
 			}
 			if h.node.Member != test.member || (h.keys != nil) != test.keys {
@@ -79,10 +79,10 @@ func TestIdentify(t *testing.T) {
 
 // TestToken: a host does not become another member by a token that was mixed up.
 func TestToken(t *testing.T) {
-	dir := member(t)
-	d, err := cluster.Open(dir)
+	dir := newMember(t)
+	d, err := member.Open(dir)
 	must(t, err)
-	forB, err := cluster.NewAdmission(d, time.Now, nil).Issue(futago.MemberB, time.Hour)
+	forB, err := member.NewAdmission(d, time.Now, nil).Issue(futago.MemberB, time.Hour)
 	must(t, err)
 	must(t, d.Close())
 	h := &host{o: Options{Config: config.Config{DataDir: dir}, Token: forB}}

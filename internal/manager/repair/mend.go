@@ -25,7 +25,7 @@ type Options struct {
 	// Addresses where this host is reached: they replace what is recorded here.
 	Token     string
 	Peer      string
-	Addresses cluster.Addresses
+	Addresses member.Addresses
 	// Register takes the place of the present one, as an operator writes it;
 	// Password is that of a share's user.
 	Register, Password string
@@ -40,10 +40,10 @@ type Options struct {
 	// Limit bounds the wait for what mends itself.
 	Limit time.Duration
 	// Show is told of each new plan, Step of each step that begins.
-	Show func(recovery.Plan)
-	Step func(recovery.Step)
+	Show func(diagnosis.Plan)
+	Step func(diagnosis.Step)
 	// Confirm asks the operator before the steps of a plan; cluster is its name.
-	Confirm func(p recovery.Plan, cluster string) error
+	Confirm func(p diagnosis.Plan, cluster string) error
 	// AskToken asks him for a join token, "" when there is nobody to ask.
 	AskToken func() (string, error)
 }
@@ -67,14 +67,14 @@ func Mend(ctx context.Context, o Options) error {
 		}
 	}
 	if o.Token != "" {
-		if _, _, err := cluster.ReadJoinToken(o.Token); err != nil {
+		if _, _, err := member.ReadJoinToken(o.Token); err != nil {
 			return err
 		}
 	}
 	if err := o.checkAddresses(); err != nil {
 		return err
 	}
-	m := &mender{host: host{o: o}, done: map[recovery.Pattern]int{}}
+	m := &mender{host: host{o: o}, done: map[diagnosis.Pattern]int{}}
 	for end := time.Now().Add(o.Limit); ; {
 		p, name, err := m.diagnose(ctx)
 		if err != nil {
@@ -114,21 +114,21 @@ func missing() error {
 // mender goes from one finding to the next.
 type mender struct {
 	host
-	pattern recovery.Pattern // the last one, which has been there since
+	pattern diagnosis.Pattern // the last one, which has been there since
 	since   time.Time
 	told    string // the last finding that Show was told of, at toldAt
 	toldAt  time.Time
-	seized  bool                     // the election that follows is no reason to do it again
-	done    map[recovery.Pattern]int // how often its steps were carried out
+	seized  bool                      // the election that follows is no reason to do it again
+	done    map[diagnosis.Pattern]int // how often its steps were carried out
 }
 
 func (m *mender) settled() bool { return time.Since(m.since) >= steady }
 
 // worthTelling reports whether a person should know of something that passes.
-func (m *mender) worthTelling(p recovery.Plan) bool { return p.Person != "" || m.settled() }
+func (m *mender) worthTelling(p diagnosis.Plan) bool { return p.Person != "" || m.settled() }
 
 // diagnose looks at everything anew.
-func (m *mender) diagnose(ctx context.Context) (p recovery.Plan, name string, err error) {
+func (m *mender) diagnose(ctx context.Context) (p diagnosis.Plan, name string, err error) {
 	f, err := m.look(ctx)
 	if err != nil {
 		return p, "", err
@@ -147,7 +147,7 @@ func (m *mender) diagnose(ctx context.Context) (p recovery.Plan, name string, er
 }
 
 // tell shows a plan: one that passes only when it takes a while, and then its progress.
-func (m *mender) tell(p recovery.Plan) {
+func (m *mender) tell(p diagnosis.Plan) {
 	if p.Passes && (!m.worthTelling(p) || p.Found == m.told || time.Since(m.toldAt) < steady) {
 		return
 	}
@@ -156,24 +156,24 @@ func (m *mender) tell(p recovery.Plan) {
 }
 
 // carryOut does the steps of a plan that the operator agrees to.
-func (m *mender) carryOut(ctx context.Context, p recovery.Plan, name string) error {
+func (m *mender) carryOut(ctx context.Context, p diagnosis.Plan, name string) error {
 	if m.done[p.Pattern]++; m.done[p.Pattern] > tries {
 		return futago.Errorf(futago.CodeInternal, "the same fault returned after %d repairs", tries).WithAction("check futago diag --timeline")
 	}
 	if err := m.o.Confirm(p, name); err != nil {
 		return err
 	}
-	if p.Pattern == recovery.Different {
+	if p.Pattern == diagnosis.Different {
 		if err := m.reseed(ctx); err != nil {
 			return err
 		}
 	}
 	for _, s := range p.Steps {
 		m.o.Step(s)
-		m.seized = m.seized || s.Do == recovery.Seize
+		m.seized = m.seized || s.Do == diagnosis.Seize
 		err := m.do(ctx, s.Do)
-		if err != nil && p.Steps[0].Do == recovery.Rest && cluster.Exists(m.o.Config.DataDir) {
-			err = errors.Join(err, m.do(ctx, recovery.Resume)) // as it was
+		if err != nil && p.Steps[0].Do == diagnosis.Rest && member.Exists(m.o.Config.DataDir) {
+			err = errors.Join(err, m.do(ctx, diagnosis.Resume)) // as it was
 		}
 		if err != nil {
 			return err

@@ -17,9 +17,9 @@ import (
 const presentTimeout = 30 * time.Second
 
 // lookAtHistory asks the leader what it lacks, if this manager has stopped with a history of its own.
-func (h *host) lookAtHistory(ctx context.Context, f *recovery.Facts) (err error) {
+func (h *host) lookAtHistory(ctx context.Context, f *diagnosis.Facts) (err error) {
 	afterSplitBrain := f.State == string(futago.CodeConflict)
-	forked := fact.Is(finding.Beside(f.Detail, f.DetailFact), finding.TwoHistories)
+	forked := fact.Is(clusterfact.Beside(f.Detail, f.DetailFact), clusterfact.TwoHistories)
 	h.history = nil
 	recordsLoss := f.Other.Leads && h.otherSupports >= clusterversion.V6
 	if (afterSplitBrain || forked) && recordsLoss {

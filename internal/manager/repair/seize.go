@@ -35,7 +35,7 @@ func checkOff(own, off futago.MemberID) error {
 // other host reports or is confirmed off.
 // off is the host that the operator confirms to be powered off, or "".
 // complete says that this manager lacks no acknowledged entry.
-func Seize(ctx context.Context, d *cluster.Dir, another string, off futago.MemberID, complete bool) (rec register.Record, err error) {
+func Seize(ctx context.Context, d *member.Dir, another string, off futago.MemberID, complete bool) (rec register.Record, err error) {
 	n := d.Node()
 	if err := checkOff(n.Member, off); err != nil {
 		return rec, err
@@ -87,7 +87,7 @@ func Seize(ctx context.Context, d *cluster.Dir, another string, off futago.Membe
 
 // Follow makes the stopped manager of d take the record as it is, which the other one
 // has seized, in another register unless that is "".
-func Follow(d *cluster.Dir, another string) error {
+func Follow(d *member.Dir, another string) error {
 	if another != "" {
 		if err := d.SetRegister(another, d.Node().Generation); err != nil {
 			return err
@@ -104,7 +104,7 @@ func Follow(d *cluster.Dir, another string) error {
 
 // OpenRegister opens a register as the manager of d does that uses it, and does not
 // run, or is only looked at.
-func OpenRegister(d *cluster.Dir, c registers.Choice) (thirdvote.Opened, error) {
+func OpenRegister(d *member.Dir, c registers.Choice) (thirdvote.Opened, error) {
 	return c.Open(registers.Options{
 		Isolation: func() (thirdvote.Opened, error) { return isolation.OpenCopy(d.Path(isolation.FileName)) },
 		Book:      dial.Open(d.Path(dial.File)),

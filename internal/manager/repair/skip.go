@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	haltedPattern recovery.Pattern = "entry-panics"
-	skipEntry     recovery.Action  = "skip-entry"
+	haltedPattern diagnosis.Pattern = "entry-panics"
+	skipEntry     diagnosis.Action  = "skip-entry"
 )
 
 // memberFault is how far a member has applied the log. It is zero if the member does not answer.
@@ -31,13 +31,13 @@ func (h *host) askFault(ctx context.Context, id futago.MemberID) (m memberFault)
 	return m
 }
 
-// plan is [recovery.Diagnose], extended to a manager that has halted at a log entry.
-func (h *host) plan(ctx context.Context, f recovery.Facts) recovery.Plan {
+// plan is [diagnosis.Diagnose], extended to a manager that has halted at a log entry.
+func (h *host) plan(ctx context.Context, f diagnosis.Facts) diagnosis.Plan {
 	if p, ok := h.planMove(&f); ok {
 		return p
 	}
-	if f.State != string(futago.CodeInternal) || f.Directory != recovery.DirectoryMember {
-		return recovery.Diagnose(f)
+	if f.State != string(futago.CodeInternal) || f.Directory != diagnosis.DirectoryMember {
+		return diagnosis.Diagnose(f)
 	}
 	members := map[futago.MemberID]memberFault{}
 	for id := range h.node.Members {
@@ -45,14 +45,14 @@ func (h *host) plan(ctx context.Context, f recovery.Facts) recovery.Plan {
 	}
 	h.halted = members[f.Member].Halted
 	if h.halted == nil {
-		return recovery.Diagnose(f)
+		return diagnosis.Diagnose(f)
 	}
 	return planSkip(f, h.halted, members)
 }
 
 // planSkip skips an entry only if no member has applied it, because they would diverge.
-func planSkip(f recovery.Facts, halted *applyfault.PanicError, members map[futago.MemberID]memberFault) recovery.Plan {
-	p := recovery.Plan{Pattern: haltedPattern, Found: fmt.Sprintf("Manager %s is read-only because %v.", f.Member, halted)}
+func planSkip(f diagnosis.Facts, halted *applyfault.PanicError, members map[futago.MemberID]memberFault) diagnosis.Plan {
+	p := diagnosis.Plan{Pattern: haltedPattern, Found: fmt.Sprintf("Manager %s is read-only because %v.", f.Member, halted)}
 	var unknown futago.MemberID
 	applied, behind := false, false
 	for id, m := range members {
@@ -71,14 +71,14 @@ func planSkip(f recovery.Facts, halted *applyfault.PanicError, members map[futag
 	case p.Passes:
 	case applied: // the fault is local, so copy the other manager's database
 		f.State = string(futago.CodeCorrupt)
-		return recovery.Diagnose(f)
+		return diagnosis.Diagnose(f)
 	case !f.Steady && (behind || unknown != ""):
 		p.Passes = true
 	case unknown != "" && !f.Lost:
 		p.Person = fmt.Sprintf("Member %s is not running and may have applied this entry. Start it, or add --lost if it is permanently lost.", unknown)
 	default:
 		p.Vouch = unknown != ""
-		p.Steps = []recovery.Step{{Do: skipEntry, Text: fmt.Sprintf("skip log entry %d on all members, and record that as an event", halted.Index)}}
+		p.Steps = []diagnosis.Step{{Do: skipEntry, Text: fmt.Sprintf("skip log entry %d on all members, and record that as an event", halted.Index)}}
 		p.Loss = fmt.Sprintf("the effect of this entry (%s)", halted.What)
 	}
 	return p

@@ -22,20 +22,20 @@ import (
 )
 
 // do carries out one step of a plan, by what exists for it.
-func (h *host) do(ctx context.Context, a recovery.Action) error {
+func (h *host) do(ctx context.Context, a diagnosis.Action) error {
 	dir := h.o.Config.DataDir
 	switch a {
 	case setAddresses:
 		return h.onDirectory(h.applyMoves)
 	case skipEntry:
 		return applyfault.Skip(dir, h.halted.Entry)
-	case recovery.Rest:
+	case diagnosis.Rest:
 		return local.Rest(ctx, dir)
-	case recovery.Resume:
+	case diagnosis.Resume:
 		return local.Resume(ctx, dir)
-	case recovery.Start:
+	case diagnosis.Start:
 		return h.startService(ctx)
-	case recovery.SetAside:
+	case diagnosis.SetAside:
 		// Nothing moves before somebody has agreed to take this host back.
 		if err := h.askToken(ctx); err != nil {
 			return err
@@ -43,21 +43,21 @@ func (h *host) do(ctx context.Context, a recovery.Action) error {
 		if err := h.abandonHistory(ctx); err != nil {
 			return err
 		}
-		_, err := cluster.SetAside(dir, time.Now(), append([]string{control.SettingsFile, "diary", alerting.AlarmFile, alerting.AlarmRoutesFile, fencing.VerdictFile}, local.Files...)...)
+		_, err := member.SetAside(dir, time.Now(), append([]string{controllerlink.SettingsFile, "diary", alerting.AlarmFile, alerting.AlarmRoutesFile, fencing.VerdictFile}, local.Files...)...)
 		return err
-	case recovery.Join:
+	case diagnosis.Join:
 		return h.join(ctx)
-	case recovery.Seize:
-		return h.onDirectory(func(d *cluster.Dir) error {
+	case diagnosis.Seize:
+		return h.onDirectory(func(d *member.Dir) error {
 			another, err := h.register()
 			if err == nil {
 				_, err = Seize(ctx, d, another, h.o.ConfirmOff, h.led)
 			}
 			return err
 		})
-	case recovery.RenewVote:
+	case diagnosis.RenewVote:
 		return h.moveVote(ctx, httpapi.RegisterRequest{})
-	case recovery.MoveVote:
+	case diagnosis.MoveVote:
 		if err := h.moveVote(ctx, httpapi.RegisterRequest{Register: h.o.Register, Password: h.o.Password}); err != nil {
 			return err
 		}
@@ -68,8 +68,8 @@ func (h *host) do(ctx context.Context, a recovery.Action) error {
 	}
 }
 
-func (h *host) onDirectory(f func(*cluster.Dir) error) error {
-	d, err := cluster.Open(h.o.Config.DataDir)
+func (h *host) onDirectory(f func(*member.Dir) error) error {
+	d, err := member.Open(h.o.Config.DataDir)
 	if err != nil {
 		return err
 	}
@@ -83,19 +83,19 @@ func (h *host) join(ctx context.Context) error {
 	if err := h.askToken(ctx); err != nil {
 		return err
 	}
-	_, was, err := cluster.ReadJoinToken(h.o.Token)
+	_, was, err := member.ReadJoinToken(h.o.Token)
 	if err != nil {
 		return err
 	}
 	own := h.node.Members[h.node.Member] // a restored cluster has no address of this host
-	a := cluster.Addresses{
+	a := member.Addresses{
 		Cluster: cmp.Or(h.o.Addresses.Cluster, h.was.Cluster, was.Cluster, own.Cluster),
 		API:     cmp.Or(h.o.Addresses.API, h.was.API, was.API, own.API),
 	}
 	if a.Cluster == "" {
 		return futago.Errorf(futago.CodeInvalid, "this host's cluster address is unknown").WithAction("name it: --cluster HOST:7701")
 	}
-	d, err := cluster.Join(ctx, cluster.JoinOptions{Dir: h.o.Config.DataDir, Token: h.o.Token, Addresses: a, Now: time.Now()})
+	d, err := member.Join(ctx, member.JoinOptions{Dir: h.o.Config.DataDir, Token: h.o.Token, Addresses: a, Now: time.Now()})
 	if err != nil {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/futago/futago/internal/task"
 )
 
-// Accounts implements the sign-ins of [subject.Accounts].
+// Accounts implements the sign-ins of [service.Accounts].
 type Accounts struct{ *Host }
 
 // SingleSignOn returns that service for the current replica. A standby proposes its writes to the leader.
@@ -27,7 +27,7 @@ func (s Accounts) SingleSignOn() (sso.Service, error) {
 		Records: replica.Records(), Keys: s.Keys, Now: s.Env.Now,
 		Version: func() clusterversion.Version { return replica.Machine.Version() },
 		Write: func(ctx context.Context, fill func(*record.Batch) error) error {
-			return s.WriteRecords(ctx, subject.Actor{Name: string(s.Env.Member), Proposal: task.NewID(), Local: true}, sso.Sequence, fill)
+			return s.WriteRecords(ctx, service.Actor{Name: string(s.Env.Member), Proposal: task.NewID(), Local: true}, sso.Sequence, fill)
 		},
 	}, nil
 }
@@ -62,7 +62,7 @@ func (s Accounts) note(ctx context.Context, sequence string, fill func(record.Re
 	}
 	ctx, cancel := context.WithTimeout(ctx, noteTimeout)
 	defer cancel()
-	self := subject.Actor{Name: string(s.Env.Member), Proposal: task.NewID(), Local: true}
+	self := service.Actor{Name: string(s.Env.Member), Proposal: task.NewID(), Local: true}
 	err = s.WriteRecords(ctx, self, sequence, func(b *record.Batch) error { return fill(replica.Records(), b) })
 	if err != nil {
 		s.Env.Log.Debug("a sign-in was not noted", "sequence", sequence, "err", err)

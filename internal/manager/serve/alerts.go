@@ -15,7 +15,7 @@ import (
 	"github.com/futago/futago/internal/task"
 )
 
-// Alerts implements [subject.Alerts].
+// Alerts implements [service.Alerts].
 type Alerts struct {
 	*Host
 	mibs *task.View[*mib.Table]
@@ -66,16 +66,16 @@ func (s Alerts) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 }
 
 // OperateAlerts commits a request for the leader's engine and waits briefly for its effect.
-func (s Alerts) OperateAlerts(ctx context.Context, a subject.Actor, op alert.Operation) error {
+func (s Alerts) OperateAlerts(ctx context.Context, a service.Actor, op alert.Operation) error {
 	return s.requestOfAlerts(ctx, a, alert.Request{Operation: op})
 }
 
 // AcknowledgeByLink is OperateAlerts for the link in a message.
-func (s Alerts) AcknowledgeByLink(ctx context.Context, a subject.Actor, id uint64, owner string) error {
+func (s Alerts) AcknowledgeByLink(ctx context.Context, a service.Actor, id uint64, owner string) error {
 	return s.requestOfAlerts(ctx, a, alert.Request{Operation: alert.Operation{Action: alert.ActionAck, IDs: []uint64{id}, Owner: owner}, ByLink: true})
 }
 
-func (s Alerts) requestOfAlerts(ctx context.Context, a subject.Actor, req alert.Request) error {
+func (s Alerts) requestOfAlerts(ctx context.Context, a service.Actor, req alert.Request) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return err

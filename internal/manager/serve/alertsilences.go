@@ -13,7 +13,7 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-func silenceAlerts(ctx context.Context, s Alerts, a subject.Actor, req *alert.Request, targets []alert.Alert) error {
+func silenceAlerts(ctx context.Context, s Alerts, a service.Actor, req *alert.Request, targets []alert.Alert) error {
 	return SetObjects(ctx, s.Host, a, alert.Silences, func(context.Context) (list []alert.Silence, _ error) {
 		replica, err := s.Env.Replica()
 		if err != nil {
@@ -41,7 +41,7 @@ func checkOwnSilences(targets []alert.Alert) error {
 }
 
 // endAlertSilences also ends those of earlier alerts with the same subjects.
-func endAlertSilences(ctx context.Context, s Alerts, a subject.Actor, records record.Reader, targets []alert.Alert) error {
+func endAlertSilences(ctx context.Context, s Alerts, a service.Actor, records record.Reader, targets []alert.Alert) error {
 	all, err := alert.Silences.All(ctx, records)
 	var ended []alert.Silence
 	now := s.Env.Now().UTC()

@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-// Groups implements [subject.Groups].
+// Groups implements [service.Groups].
 type Groups struct{ *Host }
 
 func (s *Host) balancer() (*balancer.Balancer, error) {
@@ -56,7 +56,7 @@ func (s Groups) DiagnoseVirtualServices(ctx context.Context, pattern string) ([]
 	return reply.Findings, err
 }
 
-func (s Groups) OperateRealServer(ctx context.Context, a subject.Actor, op lb.Operation) error {
+func (s Groups) OperateRealServer(ctx context.Context, a service.Actor, op lb.Operation) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return err

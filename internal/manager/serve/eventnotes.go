@@ -43,7 +43,7 @@ func (s Alerts) ListEventNotes(ctx context.Context, within record.Range) ([]even
 	return eventnote.Notes.Scan(ctx, replica.Records(), within)
 }
 
-func (s Alerts) NoteEvents(ctx context.Context, a subject.Actor, op eventnote.Operation) error {
+func (s Alerts) NoteEvents(ctx context.Context, a service.Actor, op eventnote.Operation) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return err

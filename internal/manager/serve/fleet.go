@@ -14,7 +14,7 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-// Agents implements [subject.Agents].
+// Agents implements [service.Agents].
 type Agents struct{ *Host }
 
 const tokenSequence = "enrolment tokens"
@@ -46,7 +46,7 @@ func (s Agents) StoreToken(ctx context.Context, t futago.AgentToken) (string, er
 		return "", err
 	}
 	t.ID = cmp.Or(t.ID, fleet.NewTokenID())
-	actor := subject.Actor{Name: t.CreatedBy, Local: true} // so a standby issues tokens too
+	actor := service.Actor{Name: t.CreatedBy, Local: true} // so a standby issues tokens too
 	sum := sha256.Sum256([]byte(t.ID))
 	copy(actor.Proposal[:], sum[:])
 	// Apply remembers the proposals of this sequence, so a repeated request cannot undo a revocation.
@@ -79,7 +79,7 @@ func (s Agents) CheckRevocation(ctx context.Context, t futago.AgentToken) error 
 	return futago.Errorf(futago.CodeUnauthorized, "token %s was revoked", t.ID).WithAction("issue another (futago token agent)")
 }
 
-func (s Agents) RevokeEnrolmentToken(ctx context.Context, a subject.Actor, id string) error {
+func (s Agents) RevokeEnrolmentToken(ctx context.Context, a service.Actor, id string) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return err

@@ -20,11 +20,11 @@ import (
 	"github.com/futago/futago/raftfsm/command"
 )
 
-// Jobs implements [subject.Jobs].
+// Jobs implements [service.Jobs].
 type Jobs struct{ *Host }
 
 // StartDays starts a session for each requested day. Each waits for the one before.
-func (s Jobs) StartDays(ctx context.Context, a subject.Actor, req batch.BusinessDays) (out batch.StartedDays, _ error) {
+func (s Jobs) StartDays(ctx context.Context, a service.Actor, req batch.BusinessDays) (out batch.StartedDays, _ error) {
 	r, err := s.request(a)
 	if err != nil {
 		return out, err
@@ -54,7 +54,7 @@ func (s Jobs) StartDays(ctx context.Context, a subject.Actor, req batch.Business
 }
 
 // ChangePlannedRun commits a change as a transition of the trigger, so it cannot race with the run's start.
-func (s Jobs) ChangePlannedRun(ctx context.Context, a subject.Actor, name string, op batch.PlanOperation) (run futago.PlannedStart, _ error) {
+func (s Jobs) ChangePlannedRun(ctx context.Context, a service.Actor, name string, op batch.PlanOperation) (run futago.PlannedStart, _ error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return run, err
@@ -118,8 +118,8 @@ func (s Jobs) SessionUnit(ctx context.Context, id string) (futago.JobUnit, error
 }
 
 // FitTrigger compiles a trigger, and checks it against its unit, which it also returns.
-func FitTrigger(t futago.Trigger, calendars map[string]*calendar.Calendar, units []futago.JobUnit) (*triggers.Trigger, *futago.JobUnit, error) {
-	x, err := triggers.New(t, calendars)
+func FitTrigger(t futago.Trigger, calendars map[string]*calendar.Calendar, units []futago.JobUnit) (*trigger.Trigger, *futago.JobUnit, error) {
+	x, err := trigger.New(t, calendars)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -131,7 +131,7 @@ func FitTrigger(t futago.Trigger, calendars map[string]*calendar.Calendar, units
 }
 
 // OperateSession commits an operation on a job session, and returns the session that continues.
-func (s Jobs) OperateSession(ctx context.Context, a subject.Actor, op futago.JobOperation) (string, error) {
+func (s Jobs) OperateSession(ctx context.Context, a service.Actor, op futago.JobOperation) (string, error) {
 	r, err := s.request(a)
 	if err != nil {
 		return "", err

@@ -17,7 +17,7 @@ import (
 	"github.com/futago/futago/internal/resource"
 )
 
-// Monitors implements [subject.Monitors].
+// Monitors implements [service.Monitors].
 type Monitors struct{ *Host }
 
 func (s *Host) monitors() (*monitors.Engine, error) {

@@ -10,7 +10,7 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-// Objects implements the declared kinds of [subject.Objects].
+// Objects implements the declared kinds of [service.Objects].
 type Objects struct{ *Host }
 
 func (s Objects) ListObjects(ctx context.Context, k resource.Kind, r record.Range) ([]resource.Object, error) {
@@ -40,7 +40,7 @@ func (s Objects) References(ctx context.Context, k resource.Kind, name string) (
 	return catalog.Of(replica, nil).Users(ctx, k, name)
 }
 
-func (s Objects) ChangeObjects(ctx context.Context, a subject.Actor, k resource.Kind, c resource.Change) ([]resource.Object, error) {
+func (s Objects) ChangeObjects(ctx context.Context, a service.Actor, k resource.Kind, c resource.Change) ([]resource.Object, error) {
 	e, err := s.Editor(a)
 	if err != nil {
 		return nil, err
@@ -50,7 +50,7 @@ func (s Objects) ChangeObjects(ctx context.Context, a subject.Actor, k resource.
 }
 
 func (s Objects) InTurn(ctx context.Context, f func(context.Context) error) error {
-	e, err := s.Editor(subject.Actor{})
+	e, err := s.Editor(service.Actor{})
 	if err != nil {
 		return err
 	}

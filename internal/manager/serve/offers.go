@@ -45,7 +45,7 @@ func (s Monitors) FoundOn(ctx context.Context, node futago.FacilityID) (monitori
 	return foundQuery.Ask(ctx, s.Host, url.Values{"node": {string(node)}}, s.answerFound)
 }
 
-func (s Monitors) DismissOffer(ctx context.Context, a subject.Actor, d discovery.OfferDismissal) error {
+func (s Monitors) DismissOffer(ctx context.Context, a service.Actor, d discovery.OfferDismissal) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return err
@@ -66,7 +66,7 @@ func (s Monitors) DismissOffer(ctx context.Context, a subject.Actor, d discovery
 }
 
 // dismiss also deletes some dismissals of removed nodes.
-func dismiss(ctx context.Context, r record.Reader, x *repository.Index, b *record.Batch, d discovery.OfferDismissal) error {
+func dismiss(ctx context.Context, r record.Reader, x *node.Index, b *record.Batch, d discovery.OfferDismissal) error {
 	const maxPruned, maxDismissals = 100, 1000
 	if _, exists := x.Node(d.Node); !exists {
 		return futago.Errorf(futago.CodeNotFound, "there is no node %q", d.Node)

@@ -13,7 +13,7 @@ import (
 )
 
 // serving returns the leader's tasks if an agent serves a node, or with formerly if it did.
-func (s Agents) serving(a futago.Agent, node futago.FacilityID, formerly bool) (*leader.Term, error) {
+func (s Agents) serving(a futago.Agent, node futago.FacilityID, formerly bool) (*term.Term, error) {
 	term := s.Term()
 	if term == nil {
 		return nil, s.notLeading()

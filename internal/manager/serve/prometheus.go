@@ -18,9 +18,9 @@ import (
 
 // prometheusReceiver serves one request of remote write or of Alertmanager's API, on the leader.
 type prometheusReceiver struct {
-	*leader.Term
+	*term.Term
 	env   task.Env
-	nodes *repository.Index
+	nodes *node.Index
 }
 
 func (s Monitors) PrometheusReceiver() (promalert.Receiver, error) {

@@ -23,7 +23,7 @@ func (s Alerts) TestRules(ctx context.Context, d eventrule.Draft) (eventrule.Rep
 }
 
 // UploadMIBs compiles files and stores their modules, all or none.
-func (s Alerts) UploadMIBs(ctx context.Context, a subject.Actor, files []mib.File, dryRun bool) ([]mib.Report, error) {
+func (s Alerts) UploadMIBs(ctx context.Context, a service.Actor, files []mib.File, dryRun bool) ([]mib.Report, error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return nil, err

@@ -16,7 +16,7 @@ func (s Monitors) ScanRecords() (record.Reader, error) {
 }
 
 // WriteScans stores the scans that users start and stop. The leader's task finds them there.
-func (s Monitors) WriteScans(ctx context.Context, a subject.Actor, fill func(record.Reader, *record.Batch) error) error {
+func (s Monitors) WriteScans(ctx context.Context, a service.Actor, fill func(record.Reader, *record.Batch) error) error {
 	r, err := s.ScanRecords()
 	if err == nil {
 		err = s.RequireVersion(ctx, clusterversion.V3)

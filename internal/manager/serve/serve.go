@@ -41,11 +41,11 @@ type Host struct {
 	AwaitLeader func(context.Context) error
 
 	// Term returns nil unless this manager acts as the leader.
-	Term func() *leader.Term
+	Term func() *term.Term
 	// Leads fails, naming the leader, if that is the other manager.
 	Leads func() error
 	// Propose commits a client's change, and returns once this manager has applied it.
-	Propose func(context.Context, command.Proposal, subject.Actor) error
+	Propose func(context.Context, command.Proposal, service.Actor) error
 	// Fetch asks another member one of its [Host.Queries].
 	Fetch func(ctx context.Context, member futago.MemberID, uri string) (io.ReadCloser, error)
 
@@ -105,7 +105,7 @@ func (s *Host) RequireVersion(ctx context.Context, v clusterversion.Version) err
 }
 
 // Editor returns the editor of one request.
-func (s *Host) Editor(a subject.Actor) (catalog.Editor, error) {
+func (s *Host) Editor(a service.Actor) (catalog.Editor, error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return catalog.Editor{}, err
@@ -114,7 +114,7 @@ func (s *Host) Editor(a subject.Actor) (catalog.Editor, error) {
 		Replica: replica, Keys: s.Keys, Now: s.Env.Now, Turn: s.Turn, Budget: s.Budget,
 		By: a.Name, ID: a.Proposal, Require: s.RequireVersion, AwaitLeader: s.AwaitLeader, Agents: s.AgentList,
 		Propose: func(ctx context.Context, id command.ID, p command.Proposal) error {
-			return s.Propose(ctx, p, subject.Actor{Name: a.Name, Local: a.Local, Proposal: id})
+			return s.Propose(ctx, p, service.Actor{Name: a.Name, Local: a.Local, Proposal: id})
 		},
 	}, nil
 }
@@ -129,7 +129,7 @@ func (s *Host) Catalog() (resource.Catalog, error) {
 }
 
 // WriteRecords commits a client's batch, and fills it again if another came first.
-func (s *Host) WriteRecords(ctx context.Context, a subject.Actor, sequence string, fill func(*record.Batch) error) error {
+func (s *Host) WriteRecords(ctx context.Context, a service.Actor, sequence string, fill func(*record.Batch) error) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return err
@@ -157,7 +157,7 @@ func (s *Host) WriteRecords(ctx context.Context, a subject.Actor, sequence strin
 
 // SetObjects sets the objects that prepare returns. It runs while no other change does, so
 // it may read what is stored, such as the secrets that came back masked.
-func SetObjects[T any](ctx context.Context, s *Host, a subject.Actor, k *resource.Declaration[T], prepare func(context.Context) ([]T, error)) error {
+func SetObjects[T any](ctx context.Context, s *Host, a service.Actor, k *resource.Declaration[T], prepare func(context.Context) ([]T, error)) error {
 	e, err := s.Editor(a)
 	if err != nil {
 		return err

@@ -7,7 +7,7 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-func (s Monitors) UseTemplate(ctx context.Context, a subject.Actor, in templates.TemplateIntent) (templates.TemplateOutcome, error) {
+func (s Monitors) UseTemplate(ctx context.Context, a service.Actor, in templates.TemplateIntent) (templates.TemplateOutcome, error) {
 	e, err := s.Editor(a)
 	if err != nil {
 		return templates.TemplateOutcome{}, err
@@ -15,7 +15,7 @@ func (s Monitors) UseTemplate(ctx context.Context, a subject.Actor, in templates
 	return e.UseTemplate(ctx, in)
 }
 
-func (s Monitors) UpdateTemplate(ctx context.Context, a subject.Actor, in templates.TemplateUpdate) (templates.UpdateOutcome, error) {
+func (s Monitors) UpdateTemplate(ctx context.Context, a service.Actor, in templates.TemplateUpdate) (templates.UpdateOutcome, error) {
 	e, err := s.Editor(a)
 	if err != nil {
 		return templates.UpdateOutcome{}, err

@@ -139,7 +139,7 @@ func (s Jobs) AlertWork(ctx context.Context, ids []uint64) (list []work.Unfinish
 }
 
 // OperateWork retries, accepts or waives a piece of work.
-func (s Jobs) OperateWork(ctx context.Context, a subject.Actor, id string, op work.WorkOperation) (out work.WorkOutcome, _ error) {
+func (s Jobs) OperateWork(ctx context.Context, a service.Actor, id string, op work.WorkOperation) (out work.WorkOutcome, _ error) {
 	r, err := s.request(a)
 	switch {
 	case err != nil:
@@ -172,7 +172,7 @@ func (s Jobs) OperateWork(ctx context.Context, a subject.Actor, id string, op wo
 	return out, err
 }
 
-func (s Jobs) request(a subject.Actor) (scheduler.Request, error) {
+func (s Jobs) request(a service.Actor) (scheduler.Request, error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return scheduler.Request{}, err

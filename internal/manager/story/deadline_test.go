@@ -26,7 +26,7 @@ const nextCheck = 7 * time.Second
 func TestProtections(t *testing.T) {
 	play := func(s *tasktest.Sim, disturbed bool) bool {
 		w, pager := newSite(s), s.Channel("pager")
-		s.Edit(func(e *repository.Edit) error { // all simulated events come from this address
+		s.Edit(func(e *node.Edit) error { // all simulated events come from this address
 			return e.PutNode(futago.Node{ID: "loghost", Platform: futago.PlatformLinux, Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.1")}})
 		})
 		s.OnCheck(func(_ context.Context, c *monitoring.Check, n *futago.Node) monitoring.Result {

@@ -148,7 +148,7 @@ func TestSimStatusPageKeepsItsPast(t *testing.T) {
 			}
 		}
 		members := func(nodes ...futago.FacilityID) {
-			s.Edit(func(e *repository.Edit) error { return e.PutScope(futago.Scope{ID: "shop", Nodes: nodes}) })
+			s.Edit(func(e *node.Edit) error { return e.PutScope(futago.Scope{ID: "shop", Nodes: nodes}) })
 		}
 		members("bad", "good")
 		shows(50)

@@ -70,7 +70,7 @@ func TestSimHalfAnEditIsNotChecked(t *testing.T) {
 				_, err := s.Services().Monitors.UseTemplate(s.Context(), tasktest.Actor(), templates.TemplateIntent{Template: "sites", Names: []string{"shop"}, Values: values})
 				s.Must(err)
 			} else {
-				s.Edit(func(e *repository.Edit) error {
+				s.Edit(func(e *node.Edit) error {
 					return e.PutNode(futago.Node{ID: "shop", Templates: futago.NodeTemplates{"sites": values}})
 				})
 			}

@@ -1,6 +1,6 @@
-// Package leader lists the tasks that only the leader runs, and connects them for one
+// Package term lists the tasks that only the leader runs, and connects them for one
 // leadership term. The manager and the simulation both start their tasks from it.
-package leader
+package term
 
 import (
 	"context"

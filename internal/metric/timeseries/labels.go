@@ -73,7 +73,7 @@ func storedLabels(s *samples.Series) labels.Labels {
 // Source is the history that a caller may read.
 type Source struct {
 	DB    *DB
-	Nodes *repository.Index
+	Nodes *node.Index
 	// Visible, if set, limits the nodes. Only, if set, limits them to one.
 	Visible func(futago.FacilityID) bool
 	Only    futago.FacilityID

@@ -60,7 +60,7 @@ func (s *ScanSettings) Validate() error {
 		return invalidf("ports: list up to %d ports from 1 to 65535, and none with no_tcp", maxPorts)
 	case len(s.Credentials) > maxCredentials:
 		return invalidf("credentials: has more than %d entries", maxCredentials)
-	case s.Scope != "" && (!s.Scope.Valid() || repository.BuiltIn(s.Scope)):
+	case s.Scope != "" && (!s.Scope.Valid() || node.BuiltIn(s.Scope)):
 		return invalidf("scope: %.64q is not a valid ID for a scope of your own", s.Scope)
 	case len(s.Roots) > maxRanges || slices.ContainsFunc(s.Roots, func(r string) bool { return r == "" || len(r) > 64 }):
 		return invalidf("roots: list up to %d node IDs or addresses", maxRanges)
@@ -87,7 +87,7 @@ func (s *ScanSettings) SNMPCredentials(ctx context.Context, r record.Reader) (li
 }
 
 // Check refuses settings that are invalid, or name what does not exist.
-func (s *ScanSettings) Check(ctx context.Context, r record.Reader, x *repository.Index) error {
+func (s *ScanSettings) Check(ctx context.Context, r record.Reader, x *node.Index) error {
 	if err := s.Validate(); err != nil {
 		return err
 	}

@@ -71,7 +71,7 @@ type testSite struct {
 
 func newSite(t *testing.T, nodes []futago.Node, scopes ...futago.Scope) *testSite {
 	return &testSite{T: t, scan: Scan{State: Complete, Settings: ScanSettings{Ranges: []string{"192.0.2.0/24"}}}, Site: Site{
-		Site: templates.Site{Index: repository.New(nodes, scopes)}, Templates: templates.All(nil),
+		Site: templates.Site{Index: node.New(nodes, scopes)}, Templates: templates.All(nil),
 		Credentials: []monitoring.Credential{{Name: "campus", SNMP: &monitoring.SNMPCredential{}}},
 	}}
 }

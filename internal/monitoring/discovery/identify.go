@@ -111,13 +111,13 @@ func serialOf(i *futago.Inventory) string { return cmp.Or(i, &futago.Inventory{}
 
 // matcher finds the node that a device already has.
 type matcher struct {
-	x         *repository.Index
+	x         *node.Index
 	byAddress map[netip.Addr][]*futago.Node
 	byName    map[string][]*futago.Node
 	byMark    map[string][]*futago.Node
 }
 
-func newMatcher(x *repository.Index, agents []futago.AgentStatus) matcher {
+func newMatcher(x *node.Index, agents []futago.AgentStatus) matcher {
 	m := matcher{x, map[netip.Addr][]*futago.Node{}, map[string][]*futago.Node{}, map[string][]*futago.Node{}}
 	for _, n := range x.Members(futago.ScopeAll) {
 		for _, mark := range marks(n.Inventory) {
@@ -183,7 +183,7 @@ func (m matcher) match(c *candidate) (found *futago.Node) {
 }
 
 // Unknown returns the devices that are not nodes.
-func Unknown(x *repository.Index, hosts []sweep.FoundHost) (list []sweep.FoundHost) {
+func Unknown(x *node.Index, hosts []sweep.FoundHost) (list []sweep.FoundHost) {
 	m := newMatcher(x, nil)
 	for _, c := range m.devices(hosts) {
 		if m.match(c) == nil {

@@ -17,8 +17,8 @@ func TestOffers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	node := futago.Node{ID: "db1", Platform: futago.PlatformLinux}
-	site := templates.Site{Index: repository.Of(futago.Repository{Nodes: []futago.Node{node}}), Monitors: []monitoring.Monitor{
+	db := futago.Node{ID: "db1", Platform: futago.PlatformLinux}
+	site := templates.Site{Index: node.Of(futago.Repository{Nodes: []futago.Node{db}}), Monitors: []monitoring.Monitor{
 		{Name: "by-hand", On: "db1", Check: monitoring.Check{TCP: &monitoring.TCP{Endpoint: monitoring.Endpoint{Port: 22}}}},
 	}}
 	found := monitoring.Found{Dismissed: []string{"mysql-replication"}, Services: []monitoring.FoundService{
@@ -34,7 +34,7 @@ func TestOffers(t *testing.T) {
 	}}
 	list := func() string {
 		var lines []string
-		for _, s := range OffersOf(templates.All(own), site, &node, found).Services {
+		for _, s := range OffersOf(templates.All(own), site, &db, found).Services {
 			lines = append(lines, fmt.Sprint(s.Program, s.Monitors))
 			for _, o := range s.Offers {
 				lines = append(lines, fmt.Sprint("  ", o.Template, " ", o.State, " ", o.Values))
@@ -70,7 +70,7 @@ valkey-server[]
 
 // A host has two Redis servers, and lists the second one first.
 func TestEachServiceHasItsOwnOffer(t *testing.T) {
-	node := futago.Node{ID: "db3", Platform: futago.PlatformLinux}
+	db := futago.Node{ID: "db3", Platform: futago.PlatformLinux}
 	found := monitoring.Found{Services: []monitoring.FoundService{
 		{Program: "redis-server", Ports: []uint16{6378}}, {Program: "redis-server", Ports: []uint16{6379}, Sockets: []string{"/run/redis.sock"}},
 	}}
@@ -89,7 +89,7 @@ func TestEachServiceHasItsOwnOffer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		offers := OffersOf(templates.All(nil), templates.Site{Index: repository.Of(futago.Repository{Nodes: []futago.Node{node}}), Monitors: list}, &node, found)
+		offers := OffersOf(templates.All(nil), templates.Site{Index: node.Of(futago.Repository{Nodes: []futago.Node{db}}), Monitors: list}, &db, found)
 		var got []string
 		for i, s := range offers.Services {
 			offer := s.Offers[0]

@@ -40,7 +40,7 @@ func HostOf(instance string) string {
 
 // NodeOf returns the node that has an instance's host as its ID, a host name or an address. It
 // returns "" if there is none, or more than one.
-func NodeOf(nodes *repository.Index, instance string) futago.FacilityID {
+func NodeOf(nodes *node.Index, instance string) futago.FacilityID {
 	host := HostOf(instance)
 	if _, found := nodes.Node(futago.FacilityID(host)); found {
 		return futago.FacilityID(host)
@@ -56,7 +56,7 @@ func NodeOf(nodes *repository.Index, instance string) futago.FacilityID {
 }
 
 // Registered returns the node that the label node names, or else that of the label instance, or "".
-func Registered(nodes *repository.Index, labels exposition.Labels) futago.FacilityID {
+func Registered(nodes *node.Index, labels exposition.Labels) futago.FacilityID {
 	id := futago.FacilityID(labels.Get(exposition.Node))
 	if _, found := nodes.Node(id); found {
 		return id

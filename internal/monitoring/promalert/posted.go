@@ -86,7 +86,7 @@ func ParsePosted(body []byte) (valid []Posted, err error) {
 }
 
 // Signal returns the state of the alert. One that is not posted again expires at its end.
-func (p *Posted) Signal(nodes *repository.Index, now time.Time) alert.Signal {
+func (p *Posted) Signal(nodes *node.Index, now time.Time) alert.Signal {
 	labels := exposition.FromMap(p.Labels).Without(labelAlertName)
 	s := alert.Signal{
 		Subject:  alert.Subject{Source: alert.FromPrometheus, Name: p.Labels[labelAlertName], Key: keyOf(labels)},

@@ -58,7 +58,7 @@ func TestActive(t *testing.T) {
 }
 
 func TestPosted(t *testing.T) {
-	nodes := repository.New([]futago.Node{{ID: "db", Platform: futago.PlatformLinux, Addresses: []netip.Addr{netip.MustParseAddr("2001:db8::1")}}}, nil)
+	nodes := node.New([]futago.Node{{ID: "db", Platform: futago.PlatformLinux, Addresses: []netip.Addr{netip.MustParseAddr("2001:db8::1")}}}, nil)
 	long := strings.Repeat("<", 300)
 	list, err := ParsePosted([]byte(`[{"labels":{"x":"1"}},
 		{"labels":{"alertname":"A","instance":"[2001:db8::1]:9100","severity":"info"},"annotations":{"z":"1","summary":"s"}},

@@ -413,7 +413,7 @@ func (b *builder) listed(scope futago.FacilityID) bool {
 	}
 	places := b.places()
 	if places == nil || slices.Contains(places, futago.ScopeAll) {
-		return !repository.BuiltIn(scope)
+		return !node.BuiltIn(scope)
 	}
 	for scope != "" && !slices.Contains(places, scope) {
 		s, _ := b.source.Nodes.Scope(scope)

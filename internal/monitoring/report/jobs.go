@@ -145,9 +145,9 @@ func addExpired(ctx context.Context, past Work, p Period, unit futago.JobID, row
 		switch {
 		case !g.From.Before(p.To) || !g.Until.After(p.From):
 		case g.From.IsZero():
-			said = append(said, owed.ReportGap.New(nil, g.Until.Format(time.RFC3339)))
+			said = append(said, workfact.ReportGap.New(nil, g.Until.Format(time.RFC3339)))
 		default:
-			said = append(said, owed.ReportGap.New(g.From.Format(time.RFC3339), g.Until.Format(time.RFC3339)))
+			said = append(said, workfact.ReportGap.New(g.From.Format(time.RFC3339), g.Until.Format(time.RFC3339)))
 		}
 	}
 	return fact.All(said...), err

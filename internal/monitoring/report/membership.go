@@ -20,7 +20,7 @@ type Move struct {
 }
 
 // Moves returns those of a change. A new node has no past, and a new scope has that of its members.
-func Moves(before *repository.Index, c futago.RepositoryChange) (moves []Move) {
+func Moves(before *node.Index, c futago.RepositoryChange) (moves []Move) {
 	changed := slices.Clone(c.Remove)
 	for i := range c.Scopes {
 		changed = append(changed, c.Scopes[i].ID)
@@ -44,7 +44,7 @@ func Moves(before *repository.Index, c futago.RepositoryChange) (moves []Move) {
 	return moves
 }
 
-func movesOf(node futago.FacilityID, before, after *repository.Index) (moves []Move) {
+func movesOf(node futago.FacilityID, before, after *node.Index) (moves []Move) {
 	was, is := before.ScopesOf(node), after.ScopesOf(node)
 	for _, scope := range slices.Concat(was, is) {
 		left := !slices.Contains(is, scope)

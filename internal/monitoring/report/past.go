@@ -125,7 +125,7 @@ func loadPast(ctx context.Context, r record.Reader, period span) (*past, error) 
 
 // removal is when a check ended with its node or monitor. It is not known if both still
 // exist, or if one was gone before the journal that was read.
-func (p *past) removal(nodes *repository.Index, node futago.FacilityID, monitor string) (at int64, known bool) {
+func (p *past) removal(nodes *node.Index, node futago.FacilityID, monitor string) (at int64, known bool) {
 	if len(p.paces[monitor]) == 0 {
 		return 0, false
 	}
@@ -161,7 +161,7 @@ func (p *past) addWindow(s *alert.Silence, existed span) {
 	}
 }
 
-func (p *past) maintenance(nodes *repository.Index, node futago.FacilityID, monitor string) spans {
+func (p *past) maintenance(nodes *node.Index, node futago.FacilityID, monitor string) spans {
 	if len(p.windows) == 0 {
 		return nil
 	}
@@ -182,7 +182,7 @@ func (p *past) maintenance(nodes *repository.Index, node futago.FacilityID, moni
 }
 
 // monitorNode returns the node of a scrape whose results belong to the nodes of its listed targets, or else "".
-func (p *past) monitorNode(nodes *repository.Index, monitor string) futago.FacilityID {
+func (p *past) monitorNode(nodes *node.Index, monitor string) futago.FacilityID {
 	_, isNode := nodes.Node(p.listing[monitor])
 	if !isNode {
 		return ""

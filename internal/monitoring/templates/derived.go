@@ -51,7 +51,7 @@ func (f *Files) Displace(stored *Site) (err error) {
 		inFile[s.ID] = true
 	}
 	f.displaced, err = displace(f.Available, stored, f.Monitors, func(next, old *monitoring.Monitor) bool {
-		needsNoEntry := string(old.On) == old.From.Template || repository.BuiltIn(old.On)
+		needsNoEntry := string(old.On) == old.From.Template || node.BuiltIn(old.On)
 		replacesOld := f.Prune || f.Index.Nodes(next.On) == nil
 		isRenamed := !inFile[old.On] && !needsNoEntry && inFile[next.On] && replacesOld
 		return isRenamed && sameMember(next.From, old.From)

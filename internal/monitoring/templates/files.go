@@ -18,7 +18,7 @@ import (
 type Files struct {
 	// Stored is the cluster's survey, and Index its repository.
 	Stored Survey
-	Index  *repository.Index
+	Index  *node.Index
 	// Available are the templates after the files are applied.
 	Available []Available
 	// Repository is empty if the directory has no such file, and HasRepository is then false.
@@ -286,7 +286,7 @@ func (f *Files) implies(m *monitoring.Monitor) bool {
 	if m.From.Former != "" {
 		isScope := slices.ContainsFunc(f.Repository.Scopes, func(s futago.Scope) bool { return s.ID == m.On })
 		isShared := m.On == t.shared() && len(f.byNodes(t.Name)) > 0
-		return f.stays(m.On) || isScope || isShared || repository.BuiltIn(m.On)
+		return f.stays(m.On) || isScope || isShared || node.BuiltIn(m.On)
 	}
 	for _, other := range written {
 		version := f.versionOf(t, other)

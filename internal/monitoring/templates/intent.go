@@ -53,7 +53,7 @@ type TemplateOutcome struct {
 	Monitors []string            `json:"monitors,omitempty" doc:"The monitors that were created or changed."`
 	Added    int                 `json:"added,omitempty" doc:"How many of the monitors are new."`
 	// Differences are those of nodes and scopes, for the audit trail.
-	Differences []repository.Difference `json:"-"`
+	Differences []node.Difference `json:"-"`
 }
 
 // Outcome summarises the plan.

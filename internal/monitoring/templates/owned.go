@@ -37,7 +37,7 @@ type Writes struct {
 }
 
 // Add adds a template's plan to the writes and to the edit of the repository.
-func (w *Writes) Add(p *Plan, e *repository.Edit) error {
+func (w *Writes) Add(p *Plan, e *node.Edit) error {
 	w.Credentials = append(w.Credentials, p.Accounts...)
 	w.addMonitors(p.Monitors)
 	w.Dependencies = append(w.Dependencies, p.Dependencies...)
@@ -69,7 +69,7 @@ func (w *Writes) addMonitors(list []monitoring.Monitor) {
 func (w *Writes) warn(f *futago.Fact) { w.Warnings = append(w.Warnings, fact.Text(f)) }
 
 // Affects reports whether [Complete] can have anything to do for an edit, whose change is c.
-func Affects(e *repository.Edit, x *repository.Index, c futago.RepositoryChange) bool {
+func Affects(e *node.Edit, x *node.Index, c futago.RepositoryChange) bool {
 	return len(e.Held()) > 0 || slices.ContainsFunc(c.Nodes, func(n futago.Node) bool {
 		old, _ := x.Node(n.ID)
 		return n.Templates != nil || !maps.Equal(n.Variables, old.Variables)
@@ -93,7 +93,7 @@ func NamesAgentTemplate(all []Available, nodes []futago.Node) bool {
 
 // Complete turns the templates of an edit's nodes into their stored form, and gives the other nodes
 // back the variables that their templates need. s is the site before the edit.
-func Complete(e *repository.Edit, all []Available, s Site) (Writes, error) {
+func Complete(e *node.Edit, all []Available, s Site) (Writes, error) {
 	s = s.WithOrigins(all)
 	c := completion{
 		edit: e, all: all, site: s, before: NewSurvey(all, s),
@@ -119,7 +119,7 @@ func Complete(e *repository.Edit, all []Available, s Site) (Writes, error) {
 
 type completion struct {
 	Writes
-	edit   *repository.Edit
+	edit   *node.Edit
 	all    []Available
 	site   Site
 	before Survey
@@ -207,7 +207,7 @@ func (c *completion) warnOfKept() {
 }
 
 // edited returns the repository as the edit leaves it so far.
-func (c *completion) edited() (*repository.Index, error) {
+func (c *completion) edited() (*node.Index, error) {
 	change, err := c.edit.Change()
 	return c.site.Index.Updated(change, 0, time.Time{}), err
 }
@@ -259,7 +259,7 @@ func (c *completion) planTemplates() (err error) {
 }
 
 // createdScopes returns the scopes that the edit creates with the name of a template which all their nodes list.
-func (c *completion) createdScopes(next *repository.Index) nodeSet {
+func (c *completion) createdScopes(next *node.Index) nodeSet {
 	created := nodeSet{}
 	for i := range c.all {
 		t := &c.all[i]
@@ -322,7 +322,7 @@ func (p *Plan) monitorsAfter(stored []monitoring.Monitor) []monitoring.Monitor {
 }
 
 // goalOf gives the template to the nodes that name it, and takes it from the other nodes of the list.
-func (t *Template) goalOf(x *repository.Index, wishes map[futago.FacilityID]futago.NodeTemplates) (Goal, error) {
+func (t *Template) goalOf(x *node.Index, wishes map[futago.FacilityID]futago.NodeTemplates) (Goal, error) {
 	goal := Goal{Nodes: map[futago.FacilityID]*Usage{}}
 	for _, id := range slices.Sorted(maps.Keys(wishes)) {
 		goal.Nodes[id] = nil
@@ -365,8 +365,8 @@ func (t *Template) usageOf(n *futago.Node, wanted futago.TemplateValues) (Usage,
 	return u, nil
 }
 
-// Differences is [repository.Index.Differences] with the changes of the nodes' templates.
-func (w *Writes) Differences(x *repository.Index, c futago.RepositoryChange) []repository.Difference {
+// Differences is [node.Index.Differences] with the changes of the nodes' templates.
+func (w *Writes) Differences(x *node.Index, c futago.RepositoryChange) []node.Difference {
 	var before []futago.Node
 	c.Nodes = slices.Clone(c.Nodes)
 	place := map[futago.FacilityID]int{}

@@ -23,7 +23,7 @@ const (
 
 // Site is the configuration that a plan builds on.
 type Site struct {
-	Index        *repository.Index
+	Index        *node.Index
 	Agents       []futago.AgentStatus
 	Monitors     []monitoring.Monitor
 	Dependencies []alert.Dependency
@@ -185,7 +185,7 @@ func (p *planner) planRepository() {
 	if !moves && len(p.nodes)+len(p.scopes) == 0 {
 		return
 	}
-	r := repository.Masked(futago.Repository{Nodes: p.nodes})
+	r := node.Masked(futago.Repository{Nodes: p.nodes})
 	r.Scopes = p.scopes
 	if moves {
 		scope, _ := p.Index.Scope(p.shared())

@@ -87,7 +87,7 @@ func (p *planner) addScope(id futago.FacilityID) error {
 		return nil
 	}
 	members := p.Index.Nodes(id)
-	p.hasScope = p.hasScope || id == p.shared() && !repository.BuiltIn(id)
+	p.hasScope = p.hasScope || id == p.shared() && !node.BuiltIn(id)
 	if len(members) == 0 {
 		p.warnf("scope %s has no nodes yet", id)
 	}

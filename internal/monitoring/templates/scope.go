@@ -108,7 +108,7 @@ func (p *planner) markCopies() {
 
 // ScopeUsers names the objects that apply to a node once it joins a template's scope, except the template's own.
 // linksTo returns the references to a scope, and ownerOf the template of the object that has one.
-func ScopeUsers(x *repository.Index, template futago.FacilityID, linksTo func(futago.FacilityID) ([]resource.Link, error), ownerOf func(resource.Link) string) (names []string, _ error) {
+func ScopeUsers(x *node.Index, template futago.FacilityID, linksTo func(futago.FacilityID) ([]resource.Link, error), ownerOf func(resource.Link) string) (names []string, _ error) {
 	for s, exists := x.Scope(template); exists; s, exists = x.Scope(s.Parent) {
 		links, err := linksTo(s.ID)
 		if err != nil {

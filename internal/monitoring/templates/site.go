@@ -17,7 +17,7 @@ const (
 )
 
 // SiteURL returns the URL of a node that is a web site, and otherwise "".
-func SiteURL(x *repository.Index, n *futago.Node) string {
+func SiteURL(x *node.Index, n *futago.Node) string {
 	url := n.Variables["url"]
 	if url == "" || !slices.Contains(x.ScopesOf(n.ID), webSite) {
 		return ""

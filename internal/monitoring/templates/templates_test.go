@@ -114,7 +114,7 @@ type site struct {
 }
 
 func newSite(t *testing.T) *site {
-	return &site{t: t, Site: Site{Index: repository.Of(futago.Repository{
+	return &site{t: t, Site: Site{Index: node.Of(futago.Repository{
 		Nodes:  []futago.Node{{ID: "a"}, {ID: "b"}, {ID: "c"}, {ID: "d"}, {ID: "spare", Unmanaged: true}},
 		Scopes: []futago.Scope{{ID: "osaka", Nodes: []futago.FacilityID{"c"}}, {ID: "both", Nodes: []futago.FacilityID{"a", "d"}}},
 	})}}
@@ -139,7 +139,7 @@ func (s *site) plan(a *Available, r Request) string {
 			all.Scopes = append(slices.DeleteFunc(all.Scopes, func(o futago.Scope) bool { return o.ID == sc.ID }), sc)
 			out = append(out, fmt.Sprint("scope ", sc.ID, " ", sc.Nodes))
 		}
-		s.Index = repository.Of(all)
+		s.Index = node.Of(all)
 	}
 	for _, m := range p.Monitors {
 		s.Monitors = append(slices.DeleteFunc(s.Monitors, func(o monitoring.Monitor) bool { return o.Name == m.Name && o.On == m.On }), m)
@@ -267,7 +267,7 @@ func TestSiteNeedsAMonitorThatChecksItsURL(t *testing.T) {
 	for url, accepted := range map[string]bool{"{{node.url}}/health": true, "http://other.test/": false} {
 		shared := monitoring.Monitor{Name: "web-page", On: "web-site", From: web.originOf("web-page", "web-page"), Check: monitoring.Check{HTTP: &monitoring.HTTP{}}}
 		shared.HTTP.URL = url
-		site := Site{Index: repository.New(nil, []futago.Scope{{ID: "web-site"}}), Monitors: []monitoring.Monitor{shared}}
+		site := Site{Index: node.New(nil, []futago.Scope{{ID: "web-site"}}), Monitors: []monitoring.Monitor{shared}}
 		_, err := web.Plan(site, Request{Names: []string{"shop"}, Values: map[string]string{"url": "http://shop.test/"}})
 		if (err == nil) != accepted {
 			t.Errorf("%s: %v", url, err)

@@ -23,9 +23,9 @@ type sealedKeys struct {
 const aes256gcm = "AES-256-GCM"
 
 // SealKeys encrypts the keys of a cluster with a passphrase of at least
-// [account.MinPassword] characters. They open as those of the same cluster only.
+// [password.MinPassword] characters. They open as those of the same cluster only.
 func SealKeys(ctx context.Context, passphrase, clusterID string, keys []byte) ([]byte, error) {
-	k := sealedKeys{KeyFunction: account.KeyFunction, Salt: make([]byte, 16), Cipher: aes256gcm}
+	k := sealedKeys{KeyFunction: password.KeyFunction, Salt: make([]byte, 16), Cipher: aes256gcm}
 	_, _ = rand.Read(k.Salt) // never fails (crypto/rand)
 	gcm, err := k.aead(ctx, passphrase)
 	if err != nil {
@@ -46,7 +46,7 @@ func OpenKeys(ctx context.Context, passphrase, clusterID string, sealed []byte) 
 	if err := json.Unmarshal(sealed, &k); err != nil {
 		return nil, damaged.Wrap(err)
 	}
-	if k.KeyFunction != account.KeyFunction || k.Cipher != aes256gcm {
+	if k.KeyFunction != password.KeyFunction || k.Cipher != aes256gcm {
 		return nil, futago.Errorf(futago.CodeIncompatible, "the backup's keys are sealed by %q and %q", k.KeyFunction, k.Cipher).
 			WithAction("use the Futago version that created it, or a newer one")
 	}
@@ -66,7 +66,7 @@ func OpenKeys(ctx context.Context, passphrase, clusterID string, sealed []byte) 
 }
 
 func (k *sealedKeys) aead(ctx context.Context, passphrase string) (cipher.AEAD, error) {
-	key, err := account.PassphraseKey(ctx, passphrase, k.Salt)
+	key, err := password.PassphraseKey(ctx, passphrase, k.Salt)
 	if err != nil {
 		return nil, err
 	}

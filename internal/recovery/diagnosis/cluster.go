@@ -1,4 +1,4 @@
-package recovery
+package diagnosis
 
 import (
 	"cmp"
@@ -23,10 +23,10 @@ func (f *Facts) cluster() Plan {
 	}
 	other := member(st, f.Member.Peer())
 	work, planned := st.InMaintenance(f.Member.Peer())
-	old := f.reportedWith(finding.OldCopy, "member", string(f.Member))
-	moved := f.reported(finding.Unreachable)
-	fault := finding.Sick(st)
-	device := finding.First(st, finding.FenceFailing, finding.FenceUnchecked)
+	old := f.reportedWith(clusterfact.OldCopy, "member", string(f.Member))
+	moved := f.reported(clusterfact.Unreachable)
+	fault := clusterfact.Sick(st)
+	device := clusterfact.First(st, clusterfact.FenceFailing, clusterfact.FenceUnchecked)
 	registerSilent := f.Vote.Register && !f.Vote.Isolation && f.Vote.State == VoteSilent
 	switch {
 	case st.Redundancy == futago.RedundancyFull && registerSilent: // the manager's last check is older than this command's
@@ -40,7 +40,7 @@ func (f *Facts) cluster() Plan {
 	case old != "":
 		return f.unlessPasses(f.reverted(old))
 	case fault != nil && !f.Lost && !f.Register:
-		return f.unlessPasses(Plan{Pattern: unreachable, Found: sentence(fact.Text(fault)), Person: sentence(f.reported(finding.CheckFails))})
+		return f.unlessPasses(Plan{Pattern: unreachable, Found: sentence(fact.Text(fault)), Person: sentence(f.reported(clusterfact.CheckFails))})
 	case moved != "" && !f.Lost && !f.Register:
 		return f.unlessPasses(Plan{Pattern: unreachable, Found: sentence(moved), Person: "Add --address if the API has another address, and --peer if the other manager has moved too."})
 	case st.Leader == other.Member && member(st, f.Member).Role == "candidate":
@@ -52,28 +52,28 @@ func (f *Facts) cluster() Plan {
 		return f.behind()
 	case st.Leader == "":
 		return f.unlessPasses(f.stopped(other))
-	case finding.First(st, finding.SingleHost) != nil && !f.Register:
+	case clusterfact.First(st, clusterfact.SingleHost) != nil && !f.Register:
 		return Plan{Pattern: Healthy, Found: "Nothing is wrong: this cluster has one host, and its manager leads."}
 	case !takesPart(other) && planned:
 		return Plan{Pattern: Announced, Found: sentence(work.String()), Person: "No action is needed until the maintenance ends."}
-	case f.reported(finding.ManagersApart) != "" && !f.Lost && !f.Register:
-		return f.blocked(finding.ManagersApart)
+	case f.reported(clusterfact.ManagersApart) != "" && !f.Lost && !f.Register:
+		return f.blocked(clusterfact.ManagersApart)
 	case !takesPart(other):
 		return f.unlessPasses(f.elsewhere(other))
 	case st.ThirdVote.Kind == rule.Kind && st.ThirdVote.Solo: // the standby may not have received the devices yet
 		return f.behind()
-	case f.reported(finding.VoteBlocked) != "" && !f.Register:
-		return f.blocked(finding.VoteBlocked)
+	case f.reported(clusterfact.VoteBlocked) != "" && !f.Register:
+		return f.blocked(clusterfact.VoteBlocked)
 	case !st.ThirdVote.Reachable:
 		return f.unlessPasses(f.vote())
 	case device != nil:
 		return f.unlessPasses(brokenFence(device))
-	case f.reported(finding.ControllerBlocked) != "":
-		return f.blocked(finding.ControllerBlocked)
+	case f.reported(clusterfact.ControllerBlocked) != "":
+		return f.blocked(clusterfact.ControllerBlocked)
 	case f.floatingFault() != "":
 		return f.unlessPasses(Plan{Pattern: unreachable, Found: "A host cannot take the floating address.", Person: sentence(f.floatingFault())})
-	case f.reported(finding.SharedFault) != "":
-		return f.unlessPasses(Plan{Pattern: unreachable, Found: "Both hosts see the same fault.", Person: sentence(f.reported(finding.SharedFault))})
+	case f.reported(clusterfact.SharedFault) != "":
+		return f.unlessPasses(Plan{Pattern: unreachable, Found: "Both hosts see the same fault.", Person: sentence(f.reported(clusterfact.SharedFault))})
 	default:
 		return f.behind()
 	}
@@ -89,7 +89,7 @@ func (f *Facts) floatingFault() string {
 	if !slices.ContainsFunc(f.Status.Members, func(m futago.MemberStatus) bool { return len(m.Local.Host.Addresses) > 0 }) {
 		return ""
 	}
-	return cmp.Or(f.reported(finding.FloatingDiffers), f.reportedWith(finding.CheckFails, "check", "interface"), f.reportedWith(finding.CheckFails, "check", "address"))
+	return cmp.Or(f.reported(clusterfact.FloatingDiffers), f.reportedWith(clusterfact.CheckFails, "check", "interface"), f.reportedWith(clusterfact.CheckFails, "check", "address"))
 }
 
 func member(st *futago.ClusterStatus, id futago.MemberID) futago.MemberStatus {
@@ -207,7 +207,7 @@ func (f *Facts) vote() Plan {
 	move := []Step{{MoveVote, "move both managers to the new register, without downtime"}}
 	switch {
 	case f.Status.ThirdVote.Kind == rule.Kind && !f.Register:
-		return brokenFence(finding.Beside(f.Status.ThirdVote.Problem, f.Status.ThirdVote.ProblemFact))
+		return brokenFence(clusterfact.Beside(f.Status.ThirdVote.Problem, f.Status.ThirdVote.ProblemFact))
 	case v.Isolation && !f.Register:
 		return Plan{
 			Pattern: VoteUnheard, Found: fmt.Sprintf("The managers' own record of the third vote does not count (%s).", f.Status.ThirdVote.Problem),
@@ -237,7 +237,7 @@ func (f *Facts) vote() Plan {
 
 func brokenFence(found *futago.Fact) Plan {
 	problem := fact.Text(found)
-	if fact.Find(found, finding.FenceUnchecked) != nil {
+	if fact.Find(found, clusterfact.FenceUnchecked) != nil {
 		return Plan{Pattern: VoteUnheard, Found: sentence(problem), Passes: true}
 	}
 	return Plan{Pattern: VoteUnheard, Found: sentence(problem), Person: "Repair the device, or correct it with futago fence-device set. It is checked every minute: see futago fence."}

@@ -1,4 +1,4 @@
-package recovery
+package diagnosis
 
 import (
 	"fmt"
@@ -26,13 +26,13 @@ func Diagnose(f Facts) Plan {
 		return f.empty()
 	case f.Other.Refuses && f.Directory == DirectoryDamaged && f.Damage != "":
 		f.Other = Other{Member: f.Other.Member} // the certificate may be one that was set aside
-		return f.anew(finding.WithoutAdvice(f.Damage, f.DamageFact))
+		return f.anew(clusterfact.WithoutAdvice(f.Damage, f.DamageFact))
 	case f.Other.OtherCluster && f.Token && (f.Status == nil || f.Status.Leader == ""):
 		return f.leftBehind()
 	case f.Other.Refuses:
 		return f.replaced()
 	case f.Directory == DirectoryDamaged:
-		return f.anew(finding.WithoutAdvice(f.Damage, f.DamageFact))
+		return f.anew(clusterfact.WithoutAdvice(f.Damage, f.DamageFact))
 	case !f.Controller:
 		return f.notRunning()
 	case f.Process.State == futago.ProcessGivenUp:
@@ -65,10 +65,10 @@ func (f *Facts) manager() Plan {
 	case starting:
 		return Plan{Pattern: Starting, Found: "The manager is opening its database.", Passes: true}
 	case string(futago.CodeCorrupt), string(futago.CodeConflict): // the latter is a history that was given up
-		if fact.Is(finding.Beside(f.Detail, f.DetailFact), finding.TwoHistories) {
+		if fact.Is(clusterfact.Beside(f.Detail, f.DetailFact), clusterfact.TwoHistories) {
 			return f.twoHistories()
 		}
-		return f.anew(finding.WithoutAdvice(f.Detail, f.DetailFact))
+		return f.anew(clusterfact.WithoutAdvice(f.Detail, f.DetailFact))
 	case string(futago.CodeIncompatible):
 		return Plan{Pattern: Newer, Found: detail, Person: "Install the version of Futago that the other host has."}
 	case string(futago.CodeStorageFull):

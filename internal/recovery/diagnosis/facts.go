@@ -1,7 +1,7 @@
-// Package recovery finds out which failure a host has, and what mends it. It is pure:
+// Package diagnosis finds out which failure a host has, and what mends it. It is pure:
 // facts go in, a plan comes out. Package internal/manager/repair gathers the facts and carries
 // the plan out.
-package recovery
+package diagnosis
 
 import (
 	"time"

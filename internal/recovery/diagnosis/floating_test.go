@@ -1,4 +1,4 @@
-package recovery
+package diagnosis
 
 import (
 	"strings"
@@ -11,7 +11,7 @@ import (
 func TestMissingFloatingAddressNeedsAnOperator(t *testing.T) {
 	f := healthy()
 	f.Status.Redundancy = futago.RedundancySurvivesOne
-	finding.Set(f.Status, finding.FloatingDiffers.New("192.0.2.10", "b"))
+	clusterfact.Set(f.Status, clusterfact.FloatingDiffers.New("192.0.2.10", "b"))
 	f.Status.Members[0].Local.Host.Addresses = make([]futago.AddressStatus, 1)
 	if p := f.cluster(); p.Passes || !strings.Contains(p.Person, "floating.addresses") {
 		t.Errorf("%+v", p)

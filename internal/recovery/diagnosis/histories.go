@@ -1,4 +1,4 @@
-package recovery
+package diagnosis
 
 import (
 	"fmt"
@@ -13,11 +13,13 @@ const (
 )
 
 // reported returns the sentence of the first finding of one of the kinds, or "".
-func (f *Facts) reported(of ...*fact.Kind) string { return fact.Text(finding.First(f.Status, of...)) }
+func (f *Facts) reported(of ...*fact.Kind) string {
+	return fact.Text(clusterfact.First(f.Status, of...))
+}
 
 // reportedWith returns the sentence of the first finding of a kind that has an argument's value, or "".
 func (f *Facts) reportedWith(kind *fact.Kind, arg, value string) string {
-	for _, found := range finding.Of(f.Status) {
+	for _, found := range clusterfact.Of(f.Status) {
 		if fact.Is(found, kind) && fact.Arg(found, arg) == value {
 			return fact.Text(found)
 		}
@@ -39,7 +41,7 @@ func (f *Facts) reverted(found string) Plan {
 // twoHistories plans for a manager that has applied entries which the leader lacks.
 // It keeps the leader's history, unless the operator has stopped the leader and passed --lost.
 func (f *Facts) twoHistories() Plan {
-	p, peer := f.anew(finding.WithoutAdvice(f.Detail, f.DetailFact)), f.Member.Peer()
+	p, peer := f.anew(clusterfact.WithoutAdvice(f.Detail, f.DetailFact)), f.Member.Peer()
 	if !f.Vote.Register || f.Vote.Isolation {
 		return p
 	}

@@ -1,4 +1,4 @@
-package recovery
+package diagnosis
 
 // Plan is what was found, and what mends it. It has steps, or a person has to do
 // something, or time mends it, or nothing is wrong.

@@ -28,7 +28,7 @@ func TestOneManagerIsCutOffFromTheVote(t *testing.T) {
 
 func TestBlockedControllerSlowsAProcessFailover(t *testing.T) {
 	st := healthy("register")
-	finding.Add(st, finding.ControllerBlocked.New("a", "192.0.2.2:7703"))
+	clusterfact.Add(st, clusterfact.ControllerBlocked.New("a", "192.0.2.2:7703"))
 	list := Of(st, standard).Outcomes
 	if process, host := after(t, list, fault(futago.PartProcess, "a")), after(t, list, fault(futago.PartHost, "a")); process.Writes != host.Writes {
 		t.Errorf("%v, want %v", process.Writes, host.Writes)

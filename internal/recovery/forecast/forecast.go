@@ -60,7 +60,7 @@ func Of(st *futago.ClusterStatus, o Options) futago.Forecast {
 	if now.fence && st.Leader == "" && st.ThirdVote.Problem != "" {
 		f.Action = st.ThirdVote.Problem
 	}
-	if f.Action != "" && finding.First(st, finding.OutOfReach) != nil {
+	if f.Action != "" && clusterfact.First(st, clusterfact.OutOfReach) != nil {
 		f.Action = "repair the network of this host first"
 	}
 	peer := st.ReportedBy.Peer()
@@ -84,8 +84,8 @@ func worldOf(st *futago.ClusterStatus) world {
 	if tv.CutOff != "" {
 		w.up, w.cutOff = w.up|thirdVote, partOf(tv.CutOff)
 	}
-	w.single = finding.First(st, finding.SingleHost) != nil
-	w.apart = finding.First(st, finding.ControllerBlocked) != nil
+	w.single = clusterfact.First(st, clusterfact.SingleHost) != nil
+	w.apart = clusterfact.First(st, clusterfact.ControllerBlocked) != nil
 	if !w.register {
 		w.intact |= thirdVote
 	}

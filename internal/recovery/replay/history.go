@@ -50,8 +50,8 @@ type History struct {
 	mu       sync.Mutex // guards problems
 	problems []string
 
-	dir   *cluster.Dir // nil for a backup
-	work  string       // "" before this process has the right to it
+	dir   *member.Dir // nil for a backup
+	work  string      // "" before this process has the right to it
 	store *store.Store
 	first uint64 // the first event that may differ
 	lock  *os.File
@@ -101,7 +101,7 @@ func Open(ctx context.Context, path string, c Cluster, log *slog.Logger) (_ *His
 		return nil, futago.Errorf(futago.CodeNotFound, "%s does not exist", path).
 			WithAction("name the data directory that was moved away, or a backup of that manager").Wrap(err)
 	case fi.IsDir():
-		if h.dir, err = cluster.Open(path); err != nil {
+		if h.dir, err = member.Open(path); err != nil {
 			return nil, err
 		}
 		n := h.dir.Node()

@@ -148,7 +148,7 @@ func TestReplay(t *testing.T) {
 			if _, err := os.Stat(w.dir + workSuffix); !errors.Is(err, os.ErrNotExist) {
 				t.Errorf("the copy is left: %v", err)
 			}
-			d, err := cluster.Open(w.dir)
+			d, err := member.Open(w.dir)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -354,7 +354,7 @@ func TestBehind(t *testing.T) {
 		}
 	}
 	single := &futago.ClusterStatus{Members: []futago.MemberStatus{member("a", true, 7, none), member("b", false, 0, none)}}
-	single.Findings, single.FindingFacts = []string{"one host"}, []*futago.Fact{finding.SingleHost.New()}
+	single.Findings, single.FindingFacts = []string{"one host"}, []*futago.Fact{clusterfact.SingleHost.New()}
 	if err := (&History{Member: "a"}).behind(single, last, 7); err != nil {
 		t.Errorf("a single host: %v", err)
 	}

@@ -42,7 +42,7 @@ func (h *History) settled(ctx context.Context, c Cluster, last time.Time) error 
 
 // behind returns what is still to come, nil for nothing.
 func (h *History) behind(st *futago.ClusterStatus, last time.Time, applied uint64) error {
-	single := finding.First(st, finding.SingleHost) != nil
+	single := clusterfact.First(st, clusterfact.SingleHost) != nil
 	for _, m := range st.Members {
 		sp := m.Local.Spool
 		switch {

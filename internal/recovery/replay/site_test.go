@@ -107,7 +107,7 @@ const (
 // world is two histories: a's directory, and the cluster that went on with b.
 type world struct {
 	dir      string
-	node     cluster.Node
+	node     member.Node
 	happened []occurrence
 	*winner
 }
@@ -117,9 +117,9 @@ type world struct {
 func newWorld(t *testing.T, rejoined bool) *world {
 	t.Helper()
 	w := &world{dir: filepath.Join(t.TempDir(), "lost")}
-	d, err := cluster.Init(cluster.InitOptions{
-		Dir: w.dir, ClusterName: "plant1", ThirdVote: cluster.ThirdVoteManager, Now: time.Now(),
-		Addresses: cluster.Addresses{Cluster: "192.0.2.10:7701", API: "192.0.2.10:7700"},
+	d, err := member.Init(member.InitOptions{
+		Dir: w.dir, ClusterName: "plant1", ThirdVote: member.ThirdVoteManager, Now: time.Now(),
+		Addresses: member.Addresses{Cluster: "192.0.2.10:7701", API: "192.0.2.10:7700"},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -40,7 +40,7 @@ func (l List) Including(gaps ...futago.Period) List {
 	return l
 }
 
-// Source is a jobs.World that knows the outages.
+// Source is an engine.World that knows the outages.
 type Source interface {
 	Outages() List
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/futago/futago/internal/resource/tzdata/zone"
 )
 
-// MinPassphrase is account.MinPassword. Apply imports this package, and must not import that one.
+// MinPassphrase is password.MinPassword. Apply imports this package, and must not import that one.
 const MinPassphrase = 12
 
 const (

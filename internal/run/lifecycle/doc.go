@@ -1,4 +1,4 @@
-// Package runs decides the life of runs: one command on one node each, ordered under a
+// Package lifecycle decides the life of runs: one command on one node each, ordered under a
 // name that is used once.
 //
 //	ordered ──> granted ──> ended, refused, indeterminate    the agent's result
@@ -23,4 +23,4 @@
 //
 // An agent gets its orders by [futago.Run.Topic] with each poll until it has acted on
 // them. The API that serves agents finds them by package internal/run/server/agents.
-package runs
+package lifecycle

@@ -23,7 +23,7 @@ func TestInventoryInParts(t *testing.T) {
 	if err := r.write(&text); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := repository.ReadYAML(&text); err != nil || !reflect.DeepEqual(inventory{got.Nodes, got.Scopes}, r) {
+	if got, err := node.ReadYAML(&text); err != nil || !reflect.DeepEqual(inventory{got.Nodes, got.Scopes}, r) {
 		t.Errorf("read %d nodes and %d scopes back: %v", len(got.Nodes), len(got.Scopes), err)
 	}
 }
@@ -80,7 +80,7 @@ func TestStepIsRepeatedWithItsKey(t *testing.T) {
 // While a parent scope is renamed, the nodes below it are in the old scope and the new one.
 func TestNodesLeaveScopesLast(t *testing.T) {
 	ids := func(list ...futago.FacilityID) []futago.FacilityID { return list }
-	x := repository.New([]futago.Node{{ID: "n1"}, {ID: "n2"}}, []futago.Scope{{ID: "WEB", Nodes: ids("n1")}, {ID: "EU", Parent: "WEB", Nodes: ids("n2")}})
+	x := node.New([]futago.Node{{ID: "n1"}, {ID: "n2"}}, []futago.Scope{{ID: "WEB", Nodes: ids("n1")}, {ID: "EU", Parent: "WEB", Nodes: ids("n2")}})
 	first, last := holdDepartures(x, futago.Repository{Scopes: []futago.Scope{{ID: "WWW", Nodes: ids("n1")}, {ID: "EU", Parent: "WWW", Nodes: ids("n2")}}})
 	x = x.Updated(changeOf(x, first), 0, time.Time{})
 	if before, after := x.Nodes("WEB"), x.Nodes("WWW"); !slices.Equal(before, ids("n1", "n2")) || !slices.Equal(after, before) {

@@ -15,11 +15,11 @@ import (
 // maxDepartures is for how many scopes that lose nodes a plan looks up the users.
 const maxDepartures = 100
 
-func changeOf(x *repository.Index, r futago.Repository) futago.RepositoryChange {
+func changeOf(x *node.Index, r futago.Repository) futago.RepositoryChange {
 	c := futago.RepositoryChange{Nodes: slices.Clone(r.Nodes), Scopes: r.Scopes}
 	for i := range c.Nodes {
 		old, _ := x.Node(c.Nodes[i].ID)
-		c.Nodes[i].Platform = repository.PlatformOf(&c.Nodes[i], &old)
+		c.Nodes[i].Platform = node.PlatformOf(&c.Nodes[i], &old)
 	}
 	return c
 }
@@ -27,7 +27,7 @@ func changeOf(x *repository.Index, r futago.Repository) futago.RepositoryChange 
 // addFacilityChanges writes nodes and scopes before all other objects, except that a node
 // leaves a scope only after them. Otherwise a monitor or rule that moves to the node's new
 // scope would not cover it in between.
-func (p *Plan) addFacilityChanges(x *repository.Index, changed futago.Repository) (err error) {
+func (p *Plan) addFacilityChanges(x *node.Index, changed futago.Repository) (err error) {
 	first, last := holdDepartures(x, changed)
 	if p.writes, err = p.facilityWrites(first); err != nil {
 		return err
@@ -38,14 +38,14 @@ func (p *Plan) addFacilityChanges(x *repository.Index, changed futago.Repository
 }
 
 // holdDepartures splits a change. After the first part, each scope lists the nodes that it loses.
-func holdDepartures(x *repository.Index, changed futago.Repository) (first, last futago.Repository) {
+func holdDepartures(x *node.Index, changed futago.Repository) (first, last futago.Repository) {
 	first, place := changed, map[futago.FacilityID]int{}
 	first.Scopes = slices.Clone(changed.Scopes)
 	for i, s := range first.Scopes {
 		place[s.ID] = i
 	}
 	for _, d := range kinds.Departures(x, changeOf(x, changed)) {
-		if repository.BuiltIn(d.Scope) {
+		if node.BuiltIn(d.Scope) {
 			continue
 		}
 		i, found := place[d.Scope]

@@ -34,7 +34,7 @@ func (p *Plan) repeatsSecrets(ctx context.Context, s section, stored json.RawMes
 }
 
 // compareNodeSecrets masks the secrets of the nodes that only repeat what is stored.
-func (p *Plan) compareNodeSecrets(ctx context.Context, x *repository.Index, nodes []futago.Node) {
+func (p *Plan) compareNodeSecrets(ctx context.Context, x *node.Index, nodes []futago.Node) {
 	p.noteUnstoredOfNodes(x, nodes)
 	p.keepNodeSecrets(x, nodes)
 	for part := range slices.Chunk(nodes, batchFacilities) {
@@ -46,10 +46,10 @@ func (p *Plan) compareNodeSecrets(ctx context.Context, x *repository.Index, node
 }
 
 // differingOnlyInSecrets returns the nodes that have a secret in plain text, and would change nothing without it.
-func differingOnlyInSecrets(x *repository.Index, nodes []futago.Node) (list []*futago.Node) {
+func differingOnlyInSecrets(x *node.Index, nodes []futago.Node) (list []*futago.Node) {
 	e := x.Edit()
 	for i := range nodes {
-		masked := repository.MaskedNode(nodes[i])
+		masked := node.MaskedNode(nodes[i])
 		if !reflect.DeepEqual(masked, nodes[i]) && e.PutNode(masked) == nil {
 			list = append(list, &nodes[i])
 		}
@@ -80,7 +80,7 @@ func (p *Plan) maskEqualNodes(ctx context.Context, nodes []*futago.Node) int {
 		request.Nodes, size = append(request.Nodes, doc), size+len(doc)
 	}
 	nodes = nodes[:len(request.Nodes)]
-	var reply struct{ Differences []repository.Difference }
+	var reply struct{ Differences []node.Difference }
 	err := p.client.Do(warning.Ignore(ctx), http.MethodPut, repositoryRoute+"?dry_run=true", newKey(), request, &reply)
 	differs := map[futago.FacilityID]bool{}
 	for _, d := range reply.Differences {
@@ -88,7 +88,7 @@ func (p *Plan) maskEqualNodes(ctx context.Context, nodes []*futago.Node) int {
 	}
 	for _, n := range nodes {
 		if err == nil && !differs[n.ID] {
-			*n = repository.MaskedNode(*n)
+			*n = node.MaskedNode(*n)
 		}
 	}
 	return len(nodes)

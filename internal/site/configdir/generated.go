@@ -72,11 +72,11 @@ func PlanImport(ctx context.Context, c *client.Client, files map[string][]byte) 
 }
 
 // keepNodeSecrets masks the nodes that could differ only in their secrets.
-func (p *Plan) keepNodeSecrets(x *repository.Index, nodes []futago.Node) {
+func (p *Plan) keepNodeSecrets(x *node.Index, nodes []futago.Node) {
 	for i := 0; p.keepSecrets && i < len(nodes); i++ {
 		stored, _ := x.Node(nodes[i].ID)
-		masked := repository.MaskedNode(nodes[i])
-		before, _ := json.Marshal(repository.MaskedNode(stored)) // nodes always encode
+		masked := node.MaskedNode(nodes[i])
+		before, _ := json.Marshal(node.MaskedNode(stored)) // nodes always encode
 		if after, _ := json.Marshal(masked); bytes.Equal(before, after) && !reflect.DeepEqual(masked, nodes[i]) {
 			nodes[i] = masked
 			p.Uncompared++

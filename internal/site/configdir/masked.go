@@ -51,7 +51,7 @@ func (p *Plan) noteUnstored(s section, o object, stored json.RawMessage) error {
 }
 
 // noteUnstoredOfNodes records the masked secrets that the stored nodes lack.
-func (p *Plan) noteUnstoredOfNodes(x *repository.Index, nodes []futago.Node) {
+func (p *Plan) noteUnstoredOfNodes(x *node.Index, nodes []futago.Node) {
 	for i := range nodes {
 		stored, _ := x.Node(nodes[i].ID)
 		kept := nodeSecrets(&stored)

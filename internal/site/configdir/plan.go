@@ -31,10 +31,10 @@ import (
 
 // Change is the planned change of one object, with masked secrets.
 type Change struct {
-	Object string            `json:"object"`
-	Effect repository.Effect `json:"effect"`
-	Before json.RawMessage   `json:"before,omitempty"`
-	After  json.RawMessage   `json:"after,omitempty"`
+	Object string          `json:"object"`
+	Effect node.Effect     `json:"effect"`
+	Before json.RawMessage `json:"before,omitempty"`
+	After  json.RawMessage `json:"after,omitempty"`
 }
 
 // Plan is what would make the cluster match a directory.
@@ -381,14 +381,14 @@ func (p *Plan) needsPendingContent(s section, b batch) bool {
 }
 
 func (p *Plan) note(s section, name string, before, after json.RawMessage) {
-	c := Change{Object: path.Join(s.name(), name), Effect: repository.Changed}
+	c := Change{Object: path.Join(s.name(), name), Effect: node.Changed}
 	// Canonical documents decode, and a missing one stays nil.
 	c.Before, _ = s.edit(before, p.secrets.mask)
 	c.After, _ = s.edit(after, p.secrets.mask)
 	if before == nil {
-		c.Effect = repository.Added
+		c.Effect = node.Added
 	} else if after == nil {
-		c.Effect = repository.Removed
+		c.Effect = node.Removed
 	}
 	p.Changes = append(p.Changes, c)
 }

@@ -31,7 +31,7 @@ type ownerWrite struct {
 
 // scopeWarnings names the site's scopes that nodes stay out of, and the stored objects that joining nodes come under.
 // x has the scopes that are stored at present.
-func (p *Plan) scopeWarnings(ctx context.Context, x *repository.Index, w *ownerWrite) ([]string, error) {
+func (p *Plan) scopeWarnings(ctx context.Context, x *node.Index, w *ownerWrite) ([]string, error) {
 	if !templates.Recorded(p.templates.Available) {
 		return nil, nil
 	}

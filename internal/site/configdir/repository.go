@@ -72,7 +72,7 @@ func sortByDepth(scopes []futago.Scope) {
 }
 
 // compare notes the differences, and returns the nodes and scopes that have any.
-func (p *Plan) compare(x *repository.Index, wanted futago.Repository) (futago.Repository, error) {
+func (p *Plan) compare(x *node.Index, wanted futago.Repository) (futago.Repository, error) {
 	var parts []futago.Repository
 	for nodes := range slices.Chunk(wanted.Nodes, batchFacilities) {
 		parts = append(parts, futago.Repository{Nodes: nodes})
@@ -101,15 +101,15 @@ func (p *Plan) compare(x *repository.Index, wanted futago.Repository) (futago.Re
 	return wanted, nil
 }
 
-func (p *Plan) noteFacility(d repository.Difference) {
+func (p *Plan) noteFacility(d node.Difference) {
 	c, t := access.ImportChange(d), resource.Target{Class: resource.ClassFacility, Name: string(d.ID)}
 	p.Changes = append(p.Changes, Change{c.Object, d.Effect, c.Before, c.After})
 	switch d.Effect {
-	case repository.Added:
+	case node.Added:
 		p.pending[t] = true
-	case repository.Removed:
+	case node.Removed:
 		p.pruned[t] = true
-	case repository.Changed:
+	case node.Changed:
 	}
 }
 
@@ -184,13 +184,13 @@ func (p *Plan) pruneFacilities(stored, wanted futago.Repository) error {
 	for _, s := range slices.Backward(stored.Scopes) {
 		if !stays[s.ID] {
 			scopes = append(scopes, s.ID)
-			p.noteFacility(repository.Difference{ID: s.ID, Scope: true, Effect: repository.Removed})
+			p.noteFacility(node.Difference{ID: s.ID, Scope: true, Effect: node.Removed})
 		}
 	}
 	for i := range stored.Nodes {
 		if id := stored.Nodes[i].ID; !stays[id] {
 			nodes = append(nodes, id)
-			p.noteFacility(repository.Difference{ID: id, Effect: repository.Removed})
+			p.noteFacility(node.Difference{ID: id, Effect: node.Removed})
 		}
 	}
 	shown := url.Values{"assume": {resource.AnyDeparture.Class + ":" + resource.AnyDeparture.Name}}

@@ -52,7 +52,7 @@ func exportTemplates(ctx context.Context, c *client.Client, r *inventory) (templ
 	if err != nil {
 		return templates.Export{}, err
 	}
-	x := repository.Of(futago.Repository{Nodes: slices.Clone(r.Nodes), Scopes: slices.Clone(r.Scopes)})
+	x := node.Of(futago.Repository{Nodes: slices.Clone(r.Nodes), Scopes: slices.Clone(r.Scopes)})
 	e := templates.Export{Survey: templates.NewSurvey(all, templates.Site{Index: x, Monitors: monitors})}
 	for i := range r.Nodes {
 		e.Node(&r.Nodes[i])
@@ -191,7 +191,7 @@ func (p *Plan) readTemplateFiles(files map[string][]byte, stored *templates.Site
 }
 
 // fetchRepository returns the stored nodes and scopes. Unless they are required, a role that cannot read them gets none.
-func (p *Plan) fetchRepository(ctx context.Context, required bool) (*repository.Index, error) {
+func (p *Plan) fetchRepository(ctx context.Context, required bool) (*node.Index, error) {
 	var stored futago.Repository
 	err := p.client.Get(ctx, repositoryRoute, nil, &stored)
 	if err != nil && (required || futago.CodeOf(err) != futago.CodeForbidden) {
@@ -200,7 +200,7 @@ func (p *Plan) fetchRepository(ctx context.Context, required bool) (*repository.
 	for i, n := range stored.Nodes { // so that a mask in the file keeps the secret, and any other value differs
 		stored.Nodes[i], _ = n.WithSecrets(func(string, futago.Secret) (futago.Secret, error) { return futago.SealedPrefix, nil })
 	}
-	return repository.Of(stored), nil
+	return node.Of(stored), nil
 }
 
 func (t *templatePlan) readMonitors(text []byte) error {
@@ -343,7 +343,7 @@ func (p *Plan) previewOwners(ctx context.Context, then templates.Site, nodes []f
 }
 
 // noteTemplates adds the differences of a node's templates to those of the node.
-func (p *Plan) noteTemplates(d repository.Difference) {
+func (p *Plan) noteTemplates(d node.Difference) {
 	c := access.ImportChange(d)
 	i := slices.IndexFunc(p.Changes, func(noted Change) bool { return noted.Object == c.Object })
 	if i < 0 {

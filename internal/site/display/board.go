@@ -60,7 +60,7 @@ type Window struct {
 
 // Source reads the site.
 type Source struct {
-	Nodes        func(context.Context) (*repository.Index, error)
+	Nodes        func(context.Context) (*node.Index, error)
 	Statuses     func(context.Context, monitoring.Query) (monitoring.Page, error)
 	Silences     func(context.Context) ([]alert.Silence, error)
 	Calendars    func(context.Context) ([]futago.CalendarState, error)

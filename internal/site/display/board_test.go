@@ -33,8 +33,8 @@ func (w *world) source() Source {
 			nightly := futago.Calendar{Name: "nightly", TimeZone: "UTC", Rules: []futago.CalendarRule{{Hours: []string{"02:00-03:00"}}}}
 			return []futago.CalendarState{{Calendar: nightly}, {Calendar: futago.Calendar{Name: "always", TimeZone: "UTC", Rules: []futago.CalendarRule{{}}}}}, nil
 		},
-		Nodes: func(context.Context) (*repository.Index, error) {
-			return repository.New([]futago.Node{{ID: "web1"}, {ID: "web2"}, {ID: "db1"}}, []futago.Scope{{ID: "WEB", Nodes: []futago.FacilityID{"web1", "web2"}}}), nil
+		Nodes: func(context.Context) (*node.Index, error) {
+			return node.New([]futago.Node{{ID: "web1"}, {ID: "web2"}, {ID: "db1"}}, []futago.Scope{{ID: "WEB", Nodes: []futago.FacilityID{"web1", "web2"}}}), nil
 		},
 		Statuses: func(context.Context, monitoring.Query) (page monitoring.Page, _ error) {
 			w.reads++

@@ -51,7 +51,7 @@ func pausedChecks(ctx context.Context, s Source) (map[futago.FacilityID][]string
 }
 
 // verdictsOf has an unknown verdict for each node without a check, unless the service names a monitor.
-func verdictsOf(ctx context.Context, service Service, nodes *repository.Index, s Source, paused map[futago.FacilityID][]string) (list []verdict, _ error) {
+func verdictsOf(ctx context.Context, service Service, nodes *node.Index, s Source, paused map[futago.FacilityID][]string) (list []verdict, _ error) {
 	checks := monitoring.Query{On: string(service.On), Monitor: service.Monitor, Limit: futago.MaxPage}
 	checked, silent, answers := map[futago.FacilityID]bool{}, map[futago.FacilityID]bool{}, map[futago.FacilityID]bool{}
 	var agents []verdict

@@ -13,7 +13,7 @@ import (
 
 // Departures returns the nodes that a change takes out of scopes, by scope: through a scope's
 // removal, a new parent, a shorter member list or another platform.
-func Departures(x *repository.Index, c futago.RepositoryChange) (list []resource.Departure) {
+func Departures(x *node.Index, c futago.RepositoryChange) (list []resource.Departure) {
 	shrinking := shrinkingScopes(x, c)
 	if len(shrinking) == 0 {
 		return nil
@@ -46,7 +46,7 @@ func Departures(x *repository.Index, c futago.RepositoryChange) (list []resource
 }
 
 // shrinkingScopes returns the scopes that may lose nodes, each with the scopes at or below it that cause this.
-func shrinkingScopes(x *repository.Index, c futago.RepositoryChange) map[futago.FacilityID][]futago.FacilityID {
+func shrinkingScopes(x *node.Index, c futago.RepositoryChange) map[futago.FacilityID][]futago.FacilityID {
 	found := map[futago.FacilityID][]futago.FacilityID{}
 	mark := func(cause futago.FacilityID) {
 		for s, ok := x.Scope(cause); ok; s, ok = x.Scope(s.Parent) {

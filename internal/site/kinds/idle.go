@@ -48,7 +48,7 @@ func ignoredFiles(ctx context.Context, c resource.Catalog, t *futago.Trigger) st
 	waiting, errWaiting := work.Waiting.Scan(ctx, c.Reader, record.Range{})
 	unrecorded, found, errUnrecorded := batch.IgnoredFiles.Get(ctx, c.Reader, t.Name) // below cluster version 6
 	if err := cmp.Or(err, errWaiting, errUnrecorded); err != nil {
-		return fact.Text(owed.FilesUnread.New(fact.Of(err)))
+		return fact.Text(workfact.FilesUnread.New(fact.Of(err)))
 	}
 	var files batch.Ignored
 	for i := range waiting {
@@ -58,7 +58,7 @@ func ignoredFiles(ctx context.Context, c resource.Catalog, t *futago.Trigger) st
 		}
 	}
 	if files.Files != nil {
-		return fact.Text(owed.ArrivedMeanwhile.New(t.Start.Unit, files.String()))
+		return fact.Text(workfact.ArrivedMeanwhile.New(t.Start.Unit, files.String()))
 	}
 	if !found {
 		return ""

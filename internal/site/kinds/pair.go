@@ -65,7 +65,7 @@ func checkPairNodes(ctx context.Context, r record.Reader, p *groupdef.Pair) erro
 		}
 		otherPlatform := isNode && n.Platform != futago.PlatformLinux
 		switch {
-		case isScope || repository.BuiltIn(id) || otherPlatform:
+		case isScope || node.BuiltIn(id) || otherPlatform:
 			return futago.Errorf(futago.CodeInvalid, "nodes: %s is not a Linux node", id)
 		case isNode && len(n.Addresses)+len(n.HostNames) == 0:
 			return futago.Errorf(futago.CodeInvalid, "nodes: %s has no address at which the other node could reach it", id).

@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago/internal/resource"
 )
 
-// Nodes and Scopes change together, through a repository.Edit, which validates them.
+// Nodes and Scopes change together, through a node.Edit, which validates them.
 var (
 	Nodes = resource.Declare(resource.Declaration[futago.Node]{
 		Info: facilityInfo("node"),

@@ -1,6 +1,6 @@
-// Package subject declares a manager's services, one for each subject. The REST API and the console
+// Package service declares a manager's services, one for each subject. The REST API and the console
 // call them, and internal/manager/serve implements them.
-package subject
+package service
 
 import (
 	"context"

@@ -43,10 +43,10 @@ func largeSite(size int) (from situation.Source, names map[situation.Kind][]stri
 	for i := range monitors {
 		names[situation.Monitors] = append(names[situation.Monitors], monitors[i].Name)
 	}
-	index := repository.New(nodes, scopes)
+	index := node.New(nodes, scopes)
 	return situation.Source{
 		Now: func() time.Time { return now }, Whole: true, Silences: listed(silences...), Monitors: listed(monitors...),
-		Nodes: func(context.Context) (*repository.Index, error) { return index, nil },
+		Nodes: func(context.Context) (*node.Index, error) { return index, nil },
 	}, names
 }
 

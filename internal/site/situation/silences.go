@@ -27,10 +27,10 @@ type silences struct {
 	unplaced []*silence
 	byPlace  map[futago.FacilityID][]*silence
 	// own has the nodes and scopes that the reader sees.
-	own *repository.Index
+	own *node.Index
 }
 
-func (x *silences) read(ctx context.Context, from Source, nodes *repository.Index) error {
+func (x *silences) read(ctx context.Context, from Source, nodes *node.Index) error {
 	stored, err := listOf(ctx, from.Silences)
 	if err != nil || len(stored) == 0 {
 		return err
@@ -61,7 +61,7 @@ func (x *silences) read(ctx context.Context, from Source, nodes *repository.Inde
 }
 
 // readOwn returns the names of the silences that a limited reader sees.
-func (x *silences) readOwn(ctx context.Context, from Source, nodes *repository.Index) (map[string]bool, error) {
+func (x *silences) readOwn(ctx context.Context, from Source, nodes *node.Index) (map[string]bool, error) {
 	x.own = nodes
 	if from.Whole {
 		return map[string]bool{}, nil
@@ -120,7 +120,7 @@ func (x *silences) add(s *silence) {
 }
 
 // placedOn returns the silences that name a node or one of its scopes.
-func (x *silences) placedOn(nodes *repository.Index, node futago.FacilityID) []*silence {
+func (x *silences) placedOn(nodes *node.Index, node futago.FacilityID) []*silence {
 	if len(x.byPlace) == 0 {
 		return nil
 	}
@@ -216,7 +216,7 @@ func (s *Site) Notices() (list []Notice) {
 }
 
 // visible returns the places that the reader sees, and its own nodes in the other scopes.
-func (x *silences) visible(nodes *repository.Index, places []futago.FacilityID) (seen []futago.FacilityID) {
+func (x *silences) visible(nodes *node.Index, places []futago.FacilityID) (seen []futago.FacilityID) {
 	ownNode := func(id futago.FacilityID) bool {
 		_, found := x.own.Node(id)
 		return found

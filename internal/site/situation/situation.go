@@ -73,13 +73,13 @@ type Source struct {
 	Now func() time.Time
 	// Nodes, Silences, Calendars and Hosts are those of the whole site, because they also affect
 	// the objects of a reader who may not see them.
-	Nodes     func(context.Context) (*repository.Index, error)
+	Nodes     func(context.Context) (*node.Index, error)
 	Silences  func(context.Context) ([]alert.Silence, error)
 	Calendars func(context.Context) ([]futago.CalendarState, error)
 	Hosts     func(context.Context) ([]futago.GroupHostState, error)
 	// Whole says that the reader sees all of those. Otherwise, these return what it sees.
 	Whole       bool
-	OwnNodes    func(context.Context) (*repository.Index, error)
+	OwnNodes    func(context.Context) (*node.Index, error)
 	OwnSilences func(context.Context) ([]alert.Silence, error)
 	OwnHosts    func(context.Context) ([]futago.GroupHostState, error)
 
@@ -111,7 +111,7 @@ func listOf[T any](ctx context.Context, read func(context.Context) ([]T, error))
 // Site has the conditions of one kind's objects at one time. It is safe for concurrent use.
 type Site struct {
 	kind     Kind
-	nodes    *repository.Index
+	nodes    *node.Index
 	silences silences
 	// held has all conditions but silences, by the name of the object.
 	held map[string][]Condition

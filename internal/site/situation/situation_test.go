@@ -25,7 +25,7 @@ func listed[T any](list ...T) func(context.Context) ([]T, error) {
 func newSource(t *testing.T, silences ...string) situation.Source {
 	t.Helper()
 	now := time.Date(2027, 1, 5, 3, 0, 0, 0, time.UTC)
-	nodes := repository.New(
+	nodes := node.New(
 		[]futago.Node{{ID: "db1", Variables: map[string]string{"rack": "7"}}, {ID: "db2"}, {ID: "web1"}},
 		[]futago.Scope{{ID: "DB", Nodes: []futago.FacilityID{"db1", "db2"}}})
 	stored := make([]alert.Silence, len(silences))
@@ -37,7 +37,7 @@ func newSource(t *testing.T, silences ...string) situation.Source {
 	}
 	return situation.Source{
 		Now: func() time.Time { return now }, Whole: true, Silences: listed(stored...),
-		Nodes:     func(context.Context) (*repository.Index, error) { return nodes, nil },
+		Nodes:     func(context.Context) (*node.Index, error) { return nodes, nil },
 		Calendars: listed(futago.CalendarState{Calendar: futago.Calendar{Name: "closed"}}),
 		Hosts:     listed(futago.GroupHostState{Host: "a", Maintenance: &futago.Maintenance{Until: now}}),
 		Monitors:  listed(monitoring.Monitor{Name: "disk", On: "DB"}),

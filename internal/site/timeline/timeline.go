@@ -80,7 +80,7 @@ type Page struct {
 
 // Source is what a reader's role may see. A nil function has nothing.
 type Source struct {
-	Nodes *repository.Index
+	Nodes *node.Index
 	// Reader is the caller's name.
 	Reader string
 	Now    time.Time

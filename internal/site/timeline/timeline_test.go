@@ -22,7 +22,7 @@ var noon = time.Date(2027, 1, 31, 12, 0, 0, 0, time.UTC)
 
 func site() Source {
 	nodes := []futago.Node{{ID: "web1"}, {ID: "web2"}, {ID: "db1"}}
-	return Source{Nodes: repository.New(nodes, []futago.Scope{{ID: "WEB", Nodes: []futago.FacilityID{"web1", "web2"}}}), Reader: "mai", Now: noon}
+	return Source{Nodes: node.New(nodes, []futago.Scope{{ID: "WEB", Nodes: []futago.FacilityID{"web1", "web2"}}}), Reader: "mai", Now: noon}
 }
 
 func read(t *testing.T, s Source, q Query) Page {

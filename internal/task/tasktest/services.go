@@ -25,7 +25,7 @@ func (s *Sim) StandbyServices() *serve.Services {
 }
 
 // Actor returns the user "test" with the ID of a new request.
-func Actor() subject.Actor { return subject.Actor{Name: "test", Proposal: task.NewID()} }
+func Actor() service.Actor { return service.Actor{Name: "test", Proposal: task.NewID()} }
 
 // newServices connects the manager's own request code to a simulated host.
 func (p *process) newServices() *serve.Services {
@@ -39,7 +39,7 @@ func (p *process) newServices() *serve.Services {
 		Leads:     func() error { return nil },
 		AgentSkew: func(string) time.Duration { return 0 },
 		Fetch:     p.fetch,
-		Term: func() *leader.Term {
+		Term: func() *term.Term {
 			t := p.term.Load()
 			if t == nil {
 				return nil
@@ -61,7 +61,7 @@ func (p *process) fetch(ctx context.Context, member futago.MemberID, uri string)
 }
 
 // proposeFor commits a request. Like a client, it repeats the proposal until its outcome is known.
-func (p *process) proposeFor(_ context.Context, proposal command.Proposal, a subject.Actor) error {
+func (p *process) proposeFor(_ context.Context, proposal command.Proposal, a service.Actor) error {
 	*proposal.Header() = command.Meta{ID: a.Proposal, At: p.env.Now().UTC(), By: a.Name}
 	data, err := p.encode(proposal)
 	if err != nil {

@@ -34,7 +34,7 @@ const keepRuns = 30 * 24 * time.Hour
 
 // Term is a manager's leadership term, with the tasks that requests call.
 type Term struct {
-	*leader.Term
+	*term.Term
 	Env       task.Env
 	Replica   *task.Replica
 	Scheduler *scheduler.Scheduler
@@ -80,7 +80,7 @@ func (s *Sim) Standby() *task.Replica {
 // startTasks starts the manager's own list of tasks, on a simulated host.
 func (p *process) startTasks(ctx context.Context) *Term {
 	t := &Term{Env: p.env, Replica: p.replica, Scheduler: p.scheduler(), process: p}
-	t.Term = leader.New(ctx, leader.Host{
+	t.Term = term.New(ctx, term.Host{
 		Env: p.env, Term: p.sim.base.Term + p.raft.CurrentTerm(), Keys: replicatest.Keys{}, Metrics: prometheus.NewRegistry(), Agents: simAgents{p.sim},
 		Scheduler: t.Scheduler, Courier: p.courier(), Free: p.disk.freeBytes, KeepRuns: keepRuns,
 		ResealStarts:  func(ctx context.Context) { <-ctx.Done() }, // start variables stay in clear here

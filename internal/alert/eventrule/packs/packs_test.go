@@ -24,7 +24,7 @@ func must[T any](v T, err error) T {
 }
 
 func TestEachRuleRaisesAndClears(t *testing.T) {
-	config, untested := eventrule.Config{Names: mib.NewTable(nil), Nodes: repository.New(nil, nil)}, map[string]int{}
+	config, untested := eventrule.Config{Names: mib.NewTable(nil), Nodes: node.New(nil, nil)}, map[string]int{}
 	for _, p := range All() {
 		for _, r := range p.Rules {
 			if err := eventrule.Check(r, config.Names); err != nil {
@@ -74,7 +74,7 @@ func TestRules_ForScope(t *testing.T) {
 }
 
 func TestOnePortHasOneAlert(t *testing.T) {
-	config := eventrule.Config{Names: mib.NewTable(nil), Nodes: repository.New(nil, nil)}
+	config := eventrule.Config{Names: mib.NewTable(nil), Nodes: node.New(nil, nil)}
 	for _, r := range must(Rules([]string{"standard", "cisco", "juniper"}, "")) {
 		config.Rules = append(config.Rules, must(eventrule.Compile(r)))
 	}
@@ -114,7 +114,7 @@ func TestYamahaHasNoHost(t *testing.T) {
 
 // An event that is worse than its poll's alert would stand for that alert when it gets worse.
 func TestCiscoStatesHaveThePollsPriorities(t *testing.T) {
-	config := eventrule.Config{Names: mib.NewTable(nil), Nodes: repository.New(nil, nil)}
+	config := eventrule.Config{Names: mib.NewTable(nil), Nodes: node.New(nil, nil)}
 	for _, r := range must(Rules([]string{"cisco"}, "")) {
 		config.Rules = append(config.Rules, must(eventrule.Compile(r)))
 	}

@@ -40,7 +40,7 @@ func TestNoOrdinaryRuleIsSkipped(t *testing.T) {
 	}
 	everything := strings.Join(slices.Sorted(maps.Values(ordinary)), " ")
 	for _, c := range []struct{ bytes, copies int }{{1000, 200}, {8000, 30}, {64_000, 3}} {
-		config := eventrule.Config{Names: mib.NewTable(nil), Nodes: repository.New(nil, nil), Rules: slices.Clone(shipped)}
+		config := eventrule.Config{Names: mib.NewTable(nil), Nodes: node.New(nil, nil), Rules: slices.Clone(shipped)}
 		for pattern := range ordinary {
 			for range c.copies {
 				name := fmt.Sprint("ordinary-", len(config.Rules))
@@ -58,7 +58,7 @@ func TestNoOrdinaryRuleIsSkipped(t *testing.T) {
 }
 
 func TestNoShippedRuleIsSkippedOnTheLongestEvent(t *testing.T) {
-	config := eventrule.Config{Names: mib.NewTable(nil), Nodes: repository.New(nil, nil)}
+	config := eventrule.Config{Names: mib.NewTable(nil), Nodes: node.New(nil, nil)}
 	for _, p := range All() {
 		for _, r := range p.Rules {
 			config.Rules = append(config.Rules, must(eventrule.Compile(r)))

@@ -76,7 +76,7 @@ func watchChecks() *task.View[alert.Checks] {
 }
 
 // Of lists the agent's connection as the contact of all checks that the node's agent runs.
-func (c *checks) Of(nodes *repository.Index, id futago.FacilityID) (list []alert.Check) {
+func (c *checks) Of(nodes *node.Index, id futago.FacilityID) (list []alert.Check) {
 	node, _ := nodes.Node(id)
 	agentForWinRM := node.Platform == futago.PlatformWindows && !monitoring.HasWinRM(&node)
 	hasAgent, checksAgent := false, false

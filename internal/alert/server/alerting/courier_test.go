@@ -14,7 +14,7 @@ import (
 )
 
 func addSender(s *tasktest.Sim) {
-	s.Edit(func(e *repository.Edit) error {
+	s.Edit(func(e *node.Edit) error {
 		return e.PutNode(futago.Node{ID: "sw1", Name: "Core switch", Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.1")}})
 	})
 }

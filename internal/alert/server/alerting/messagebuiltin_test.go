@@ -76,22 +76,22 @@ func clusterSamples() []builtInSample {
 		backup     = "the latest backup was written to daily.tar on manager a, at 2027-02-28T17:30:00Z"
 	)
 	died := futago.Switch{From: "a", To: "b", Cause: futago.CauseDied}
-	reset := finding.HostReset.New("a", problemStart.Add(-3*time.Minute).Format(time.DateTime), 2*time.Minute, fact.Sentence("a group could not be stopped"))
+	reset := clusterfact.HostReset.New("a", problemStart.Add(-3*time.Minute).Format(time.DateTime), 2*time.Minute, fact.Sentence("a group could not be stopped"))
 	return []builtInSample{
 		{"address-taken", "192.0.2.10", alert.Critical, fact.Sentence(taken), alertfact.AddressHeld.New()},
 		{"archive-failed", "", alert.Warning, fact.Sentence(archive), nil},
 		{"backup-failed", "daily", alert.Warning, fact.Sentence("backup daily failed on manager a: no space left on device; " + backup), fact.Sentence(backup)},
 		{"clock-skew", "b", alert.Warning, alertfact.ClockSkew.New("b", alertfact.Ahead.New(4*time.Second), "a"), alertfact.ClocksAgree.New()},
-		{"clock-unconfirmed", "", alert.Critical, finding.ClockUnconfirmed.New("a", fact.Sentence(clockDoubt)), alertfact.ClockConfirmed.New()},
+		{"clock-unconfirmed", "", alert.Critical, clusterfact.ClockUnconfirmed.New("a", fact.Sentence(clockDoubt)), alertfact.ClockConfirmed.New()},
 		{"disk-space", "a", alert.Critical, alertfact.DiskLow.New("a", 300), alertfact.DiskEnough.New()},
 		{"failover", "", alert.Warning, alertfact.Failover.New("a", "b", nil, fact.Sentence(died.String()), 1243*time.Millisecond), nil},
 		{"host-reset", "a", alert.Warning, reset, nil},
 		{"no-quorum", "a", alert.Critical, alertfact.NoQuorum.New("a", alertfact.SeeStatus.New()), alertfact.Quorum.New("a")},
-		{"redundancy", "", alert.Critical, alertfact.Redundancy.New("DEGRADED", []*futago.Fact{finding.Behind.New("b", 5200)}), alertfact.RedundancyFull.New()},
+		{"redundancy", "", alert.Critical, alertfact.Redundancy.New("DEGRADED", []*futago.Fact{clusterfact.Behind.New("b", 5200)}), alertfact.RedundancyFull.New()},
 		{"restored", "", alert.Info, alertfact.ClusterRestored.New(problemStart.Add(-time.Hour).Format(time.RFC3339)), nil},
-		{"safe-mode", "monitor shop", alert.Critical, finding.Suspended.New("monitor shop", fact.Sentence(safe)), alertfact.NotSuspended.New()},
-		{"secret-unreadable", "channels", alert.Critical, finding.SecretsUnreadable.New("channel", "mail, pager", ""), alertfact.SecretsReadable.New("channels")},
-		{"task-panic", "monitors", alert.Critical, finding.TaskPanicked.New("monitors", fact.Sentence(crashed)), alertfact.NoPanic.New()},
+		{"safe-mode", "monitor shop", alert.Critical, clusterfact.Suspended.New("monitor shop", fact.Sentence(safe)), alertfact.NotSuspended.New()},
+		{"secret-unreadable", "channels", alert.Critical, clusterfact.SecretsUnreadable.New("channel", "mail, pager", ""), alertfact.SecretsReadable.New("channels")},
+		{"task-panic", "monitors", alert.Critical, clusterfact.TaskPanicked.New("monitors", fact.Sentence(crashed)), alertfact.NoPanic.New()},
 	}
 }
 
@@ -151,21 +151,21 @@ func groupSamples() []builtInSample {
 }
 
 func jobSamples() []builtInSample {
-	job, day, see := jobfact.OfUnit.New("load", "nightly"), owed.Subject.New("2027-03-01", ""), jobfact.See.New("s41")
+	job, day, see := jobfact.OfUnit.New("load", "nightly"), workfact.Subject.New("2027-03-01", ""), jobfact.See.New("s41")
 	failed := jobfact.InRuns.New(jobfact.Failed.New(job), jobfact.RunExited.New("db1", 2))
 	due := problemStart.Format("2006-01-02 15:04 MST")
-	complete, retry := fact.All(owed.Complete.New("nightly"), day), owed.Continue.New("w41")
+	complete, retry := fact.All(workfact.Complete.New("nightly"), day), workfact.Continue.New("w41")
 	return []builtInSample{
 		{"job-delayed", "s41/load", alert.Warning, fact.All(jobfact.WillBeLate.New(job, 20*time.Minute, 35*time.Minute), see), jobfact.InTime.New(job)},
 		{"job-ended", "nightly/load", alert.Info, fact.All(jobfact.EndedAfter.New(job, 754*time.Second), see), nil},
 		{"job-failed", "nightly", alert.Critical, fact.All(failed, day, retry, see), complete},
-		{"job-file-changed", "orders/replaced", alert.Warning, owed.ReplacedInUse.New("/srv/in/orders.csv", "db1", "s41"), nil},
-		{"job-file-open", "orders/db1", alert.Warning, owed.StillWritten.New("/srv/in/orders.csv", "db1", 10*time.Minute), owed.WriterGone.New("db1")},
+		{"job-file-changed", "orders/replaced", alert.Warning, workfact.ReplacedInUse.New("/srv/in/orders.csv", "db1", "s41"), nil},
+		{"job-file-open", "orders/db1", alert.Warning, workfact.StillWritten.New("/srv/in/orders.csv", "db1", 10*time.Minute), workfact.WriterGone.New("db1")},
 		{"job-late", "nightly/load", alert.Critical, fact.All(jobfact.LateEnd.New(job, due, ""), see), jobfact.SucceededLate.New(job)},
-		{"job-not-started", "nightly", alert.Critical, fact.All(owed.Missed.New("nightly", due, owed.TooLate.New()), day, retry), complete},
+		{"job-not-started", "nightly", alert.Critical, fact.All(workfact.Missed.New("nightly", due, workfact.TooLate.New()), day, retry), complete},
 		{"job-result", "nightly/load", alert.Critical, fact.All(failed, see), jobfact.Succeeded.New(job)},
 		{"job-started", "nightly/load", alert.Info, fact.All(jobfact.Started.New(job), see), nil},
-		{"job-unknown", "", alert.Critical, owed.AllUnknown.New("2027-01-04T09:00:00Z", 3, "nightly, import"), owed.NoneUnknown.New()},
+		{"job-unknown", "", alert.Critical, workfact.AllUnknown.New("2027-01-04T09:00:00Z", 3, "nightly, import"), workfact.NoneUnknown.New()},
 		{"job-waiting", "nightly/load", alert.Warning, fact.All(jobfact.AwaitsApproval.New(job), jobfact.Answer.New("s41", "load")), jobfact.Because.New(job, jobfact.WaitsNoLonger.New())},
 	}
 }

@@ -128,7 +128,7 @@ type postOffice struct {
 func newPostOffice(t *testing.T) *postOffice {
 	t.Helper()
 	o := &postOffice{Solo: replicatest.NewSolo(t, problemStart), received: make(chan string, 1)}
-	o.Edit(func(e *repository.Edit) error {
+	o.Edit(func(e *node.Edit) error {
 		return cmp.Or(
 			e.PutNode(futago.Node{ID: "db1", Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.11")}}),
 			e.PutNode(futago.Node{ID: "device1", Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.1")}}),

@@ -67,7 +67,7 @@ func newPolledSwitch(s *tasktest.Sim) *polledSwitch {
 		w.ports = append(w.ports, &switchPort{name: name, index: 101 + i, important: i < 2 || i == 4})
 	}
 	s.OnCheck(w.check)
-	s.Edit(func(e *repository.Edit) error {
+	s.Edit(func(e *node.Edit) error {
 		return e.PutNode(futago.Node{ID: "sw1", Platform: futago.PlatformNetwork, Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.1")}})
 	})
 	rules, err := packs.Rules([]string{"standard", "cisco", "ups", "apc"}, "")

@@ -79,7 +79,7 @@ func newWorld(s *tasktest.Sim) *world {
 
 func (w *world) putNode(id futago.FacilityID, addresses ...netip.Addr) {
 	w.Note("node %s has %v", id, addresses)
-	w.Edit(func(e *repository.Edit) error {
+	w.Edit(func(e *node.Edit) error {
 		return e.PutNode(futago.Node{ID: id, Platform: futago.PlatformLinux, Addresses: addresses})
 	})
 }

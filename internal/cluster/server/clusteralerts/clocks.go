@@ -85,7 +85,7 @@ func (w *watch) clocks(st futago.ClusterStatus, now time.Time) {
 	}
 	if w.Env.Clock != nil {
 		if doubt := w.Env.Clock.Doubt(w.Env.Member); doubt != "" {
-			problems = append(problems, alert.System(clockJump, "", alert.Critical, finding.ClockUnconfirmed.New(w.Env.Member, fact.Sentence(doubt))))
+			problems = append(problems, alert.System(clockJump, "", alert.Critical, clusterfact.ClockUnconfirmed.New(w.Env.Member, fact.Sentence(doubt))))
 		}
 	}
 	problems = w.lasting(problems, now)

@@ -31,9 +31,9 @@ func (w *watch) redundancy(st futago.ClusterStatus, now time.Time) {
 			w.recovered = now
 		}
 		w.alerts.Reconcile(redundancy, alertfact.RedundancyFull.New())
-	case finding.First(&st, finding.SingleHost) != nil && finding.First(&st, finding.CheckFails) == nil:
+	case clusterfact.First(&st, clusterfact.SingleHost) != nil && clusterfact.First(&st, clusterfact.CheckFails) == nil:
 		w.degraded = time.Time{}
-		w.alerts.Reconcile(redundancy, finding.SingleHost.New())
+		w.alerts.Reconcile(redundancy, clusterfact.SingleHost.New())
 	case len(st.Maintenance) > 0 || (w.degraded.IsZero() && !urgent):
 		w.degraded = now
 	case urgent || now.Sub(w.degraded) >= redundancyGrace:
@@ -42,7 +42,7 @@ func (w *watch) redundancy(st futago.ClusterStatus, now time.Time) {
 			p = alert.Warning
 		}
 		// The findings give advice, which must not outlast its cause.
-		w.alerts.Update(alert.System(redundancy, "", p, alertfact.Redundancy.New(st.Redundancy, finding.Of(&st))))
+		w.alerts.Update(alert.System(redundancy, "", p, alertfact.Redundancy.New(st.Redundancy, clusterfact.Of(&st))))
 	}
 }
 

@@ -16,11 +16,11 @@ const (
 func (w *watch) safeMode() {
 	var suspended, panicked []alert.Signal
 	for _, s := range w.Env.Guard.Suspensions() {
-		suspended = append(suspended, alert.System(safeMode, s.Object.String(), alert.Critical, finding.Suspended.New(s.Object, fact.Sentence(s.String()))))
+		suspended = append(suspended, alert.System(safeMode, s.Object.String(), alert.Critical, clusterfact.Suspended.New(s.Object, fact.Sentence(s.String()))))
 	}
 	w.alerts.Reconcile(safeMode, alertfact.NotSuspended.New(), suspended...)
 	for name, text := range w.Env.Guard.Panics() {
-		panicked = append(panicked, alert.System(taskPanic, name, alert.Critical, finding.TaskPanicked.New(name, fact.Sentence(text))))
+		panicked = append(panicked, alert.System(taskPanic, name, alert.Critical, clusterfact.TaskPanicked.New(name, fact.Sentence(text))))
 	}
 	w.alerts.Reconcile(taskPanic, alertfact.NoPanic.New(), panicked...)
 }

@@ -13,8 +13,8 @@ import (
 func TestSingleHostRaisesNoAlert(t *testing.T) {
 	w := &watch{alerts: task.NewAlerts(nil, redundancy)}
 	st := futago.ClusterStatus{Redundancy: futago.RedundancyNoSpare}
-	for want, f := range []*futago.Fact{finding.SingleHost.New(), finding.CheckFails.New("disk", "a", "noon", fact.Sentence("slow"))} {
-		finding.Add(&st, f)
+	for want, f := range []*futago.Fact{clusterfact.SingleHost.New(), clusterfact.CheckFails.New("disk", "a", "noon", fact.Sentence("slow"))} {
+		clusterfact.Add(&st, f)
 		w.redundancy(st, time.Now())
 		w.redundancy(st, time.Now().Add(time.Hour))
 		if len(w.alerts.Open(redundancy)) != want {

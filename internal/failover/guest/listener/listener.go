@@ -114,7 +114,7 @@ func (l *Listener) enqueue(name string, r guest.Record) bool {
 
 // report repeats each batch of events under the same number until the leader has stored it.
 func (l *Listener) report(ctx context.Context) {
-	r, repeated := guest.Report{Stream: rand.Text()}, quiet.New(time.Now)
+	r, repeated := guest.Report{Stream: rand.Text()}, loglimit.New(time.Now)
 	for {
 		select {
 		case <-l.news:

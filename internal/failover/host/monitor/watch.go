@@ -1,6 +1,6 @@
-// Package watch makes the looks of a group's monitors on its host. The end of a process and
+// Package monitor makes the looks of a group's monitors on its host. The end of a process and
 // the state of a link come as events, and have their monitor look at once.
-package watch
+package monitor
 
 import (
 	"context"

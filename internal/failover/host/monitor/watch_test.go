@@ -1,4 +1,4 @@
-package watch_test
+package monitor_test
 
 import (
 	"context"
@@ -37,16 +37,16 @@ const (
 // rig is a group's monitors that look.
 type rig struct {
 	*testing.T
-	*watch.Monitors
+	*monitor.Monitors
 	changes chan futago.CheckStatus
 }
 
-func run(t *testing.T, o watch.Options, monitors ...futago.GroupMonitor) *rig {
+func run(t *testing.T, o monitor.Options, monitors ...futago.GroupMonitor) *rig {
 	t.Helper()
 	r := &rig{T: t, changes: make(chan futago.CheckStatus, 1000)}
 	o.Group = futago.Group{Name: "files", Monitors: monitors}
 	o.Changed = func(s futago.CheckStatus) { r.changes <- s }
-	m, err := watch.New(o)
+	m, err := monitor.New(o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,7 +109,7 @@ func TestProcess_Resource(t *testing.T) {
 	first := child(t, "/bin/sleep")
 	pids := make(chan int, 1)
 	pids <- first.Process.Pid
-	r := run(t, watch.Options{PID: func(resource string) (int, bool) {
+	r := run(t, monitor.Options{PID: func(resource string) (int, bool) {
 		pid := <-pids
 		defer func() { pids <- pid }()
 		return pid, pid != 0 && resource == "smb"
@@ -120,7 +120,7 @@ func TestProcess_Resource(t *testing.T) {
 
 	<-pids
 	pids <- 0
-	r = run(t, watch.Options{PID: func(string) (int, bool) { return 0, false }, Problem: func(string) string { return "it ended with status 1" }},
+	r = run(t, monitor.Options{PID: func(string) (int, bool) { return 0, false }, Problem: func(string) string { return "it ended with status 1" }},
 		futago.GroupMonitor{Name: "smbd", Process: &futago.MonitorProcess{Resource: "smb"}, Interval: never})
 	r.next("smbd", futago.CheckFailing, "resource smb has no process: it ended with status 1")
 }
@@ -128,7 +128,7 @@ func TestProcess_Resource(t *testing.T) {
 func TestResource(t *testing.T) {
 	var problem atomic.Value
 	problem.Store("")
-	r := run(t, watch.Options{Problem: func(resource string) string { return resource + problem.Load().(string) }},
+	r := run(t, monitor.Options{Problem: func(resource string) string { return resource + problem.Load().(string) }},
 		futago.GroupMonitor{Name: "address", Resource: &futago.MonitorResource{}, Interval: beat})
 	r.next("address", futago.CheckOK)
 	problem.Store("52:54:00:00:00:01 has it, too")
@@ -141,7 +141,7 @@ func TestResource(t *testing.T) {
 // still says of a process that has ended is not believed.
 func TestProcess_PIDFile(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "daemon.pid")
-	r := run(t, watch.Options{}, futago.GroupMonitor{Name: "daemon", Process: &futago.MonitorProcess{PIDFile: file}, Interval: beat})
+	r := run(t, monitor.Options{}, futago.GroupMonitor{Name: "daemon", Process: &futago.MonitorProcess{PIDFile: file}, Interval: beat})
 	r.next("daemon", futago.CheckFailing, file+" names no process: no such file")
 
 	one, two := child(t, "/bin/sleep"), child(t, "/bin/sleep")
@@ -181,7 +181,7 @@ func TestProcess_Name(t *testing.T) {
 		t.Fatal(err)
 	}
 	one, two := child(t, path), child(t, path)
-	r := run(t, watch.Options{}, futago.GroupMonitor{Name: "daemon", Process: &futago.MonitorProcess{Name: name}, Interval: never})
+	r := run(t, monitor.Options{}, futago.GroupMonitor{Name: "daemon", Process: &futago.MonitorProcess{Name: name}, Interval: never})
 	r.next("daemon", futago.CheckOK)
 	end(one)
 	time.Sleep(100 * time.Millisecond)
@@ -202,7 +202,7 @@ func TestRetries(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "daemon.pid")
 	one := child(t, "/bin/sleep")
 	write(t, file, strconv.Itoa(one.Process.Pid))
-	r := run(t, watch.Options{}, futago.GroupMonitor{Name: "daemon", Process: &futago.MonitorProcess{PIDFile: file}, Interval: futago.Duration(2 * time.Second), Retries: 1})
+	r := run(t, monitor.Options{}, futago.GroupMonitor{Name: "daemon", Process: &futago.MonitorProcess{PIDFile: file}, Interval: futago.Duration(2 * time.Second), Retries: 1})
 	r.next("daemon", futago.CheckOK)
 	end(one)
 	two := child(t, "/bin/sleep")
@@ -242,7 +242,7 @@ func TestCommand(t *testing.T) {
 			if strings.Contains(tc.line, "wait") {
 				timeout = futago.Duration(500 * time.Millisecond)
 			}
-			r := run(t, watch.Options{}, futago.GroupMonitor{Name: "look", Command: &futago.MonitorCommand{Command: tc.line, User: tc.user}, Interval: never, Timeout: timeout})
+			r := run(t, monitor.Options{}, futago.GroupMonitor{Name: "look", Command: &futago.MonitorCommand{Command: tc.line, User: tc.user}, Interval: never, Timeout: timeout})
 			if tc.says == nil {
 				r.next("look", futago.CheckOK)
 				return
@@ -297,7 +297,7 @@ func TestServices(t *testing.T) {
 		{futago.GroupMonitor{NFS: &futago.MonitorNFS{Directory: "/a", Server: "127.0.0.1", Port: 1}}, nil, "does not listen at 127.0.0.1:1"},
 	} {
 		tc.Name, tc.Interval, tc.Timeout = "look", beat, futago.Duration(patience) // a busy disk takes longer than an interval
-		r := run(t, watch.Options{}, tc.GroupMonitor)
+		r := run(t, monitor.Options{}, tc.GroupMonitor)
 		if tc.harm != nil {
 			r.next("look", futago.CheckOK)
 			tc.harm()
@@ -330,7 +330,7 @@ func TestSamba(t *testing.T) {
 	password := filepath.Join(t.TempDir(), "password")
 	write(t, password, samba.Password+"\n")
 	m := futago.MonitorSamba{Share: samba.Share, Server: s.Addr.String(), User: samba.User, PasswordFile: password}
-	r := run(t, watch.Options{}, futago.GroupMonitor{Name: "share", Samba: &m, Interval: beat, Timeout: futago.Duration(patience)})
+	r := run(t, monitor.Options{}, futago.GroupMonitor{Name: "share", Samba: &m, Interval: beat, Timeout: futago.Duration(patience)})
 	r.next("share", futago.CheckOK)
 	write(t, password, "other")
 	r.next("share", futago.CheckFailing, "does not let user")
@@ -339,10 +339,10 @@ func TestSamba(t *testing.T) {
 	configure("[" + samba.Share + "]\nprintable = yes\nprinting = bsd\nprint command = true")
 	r.next("share", futago.CheckFailing, "is no disk: it is a printer")
 	// Monitors that begin now, as after a restart, do not take it for what it should be.
-	run(t, watch.Options{}, futago.GroupMonitor{Name: "share", Samba: &m, Interval: beat, Timeout: futago.Duration(patience)}).
+	run(t, monitor.Options{}, futago.GroupMonitor{Name: "share", Samba: &m, Interval: beat, Timeout: futago.Duration(patience)}).
 		next("share", futago.CheckFailing, "is no disk")
 	m.Printer = true
-	run(t, watch.Options{}, futago.GroupMonitor{Name: "share", Samba: &m, Interval: beat, Timeout: futago.Duration(patience)}).next("share", futago.CheckOK)
+	run(t, monitor.Options{}, futago.GroupMonitor{Name: "share", Samba: &m, Interval: beat, Timeout: futago.Duration(patience)}).next("share", futago.CheckOK)
 	configure("")
 	r.next("share", futago.CheckOK)
 	if err := s.Kill(); err != nil {
@@ -380,10 +380,10 @@ func TestInterface(t *testing.T) {
 	ip("link add wire0 type veth peer name wire1")
 	ip("link set wire0 up")
 	ip("link set wire1 up")
-	monitor := func(name, link string) futago.GroupMonitor {
+	monitorOf := func(name, link string) futago.GroupMonitor {
 		return futago.GroupMonitor{Name: name, Interface: &futago.MonitorInterface{Name: link}, Interval: never}
 	}
-	r := run(t, watch.Options{}, monitor("lan", "wire0"), monitor("again", "wire0"))
+	r := run(t, monitor.Options{}, monitorOf("lan", "wire0"), monitorOf("again", "wire0"))
 	ok := map[string]bool{(<-r.changes).Name: true, (<-r.changes).Name: true}
 	if !ok["lan"] || !ok["again"] {
 		t.Fatal(ok)
@@ -406,7 +406,7 @@ func TestNew(t *testing.T) {
 		{Name: "a", TCP: &futago.MonitorTCP{Address: "127.0.0.1:1"}},
 		{Name: "b", TCP: &futago.MonitorTCP{Address: "127.0.0.1:1"}, Always: true},
 	}
-	m, err := watch.New(watch.Options{Group: futago.Group{Monitors: all}, Always: true})
+	m, err := monitor.New(monitor.Options{Group: futago.Group{Monitors: all}, Always: true})
 	if err != nil || len(m.Statuses()) != 1 || m.Statuses()[0].Name != "b" {
 		t.Errorf("%v, %v", m, err)
 	}
@@ -416,7 +416,7 @@ func TestNew(t *testing.T) {
 		{Samba: &futago.MonitorSamba{Server: "host"}},
 		{NFS: &futago.MonitorNFS{Server: "host"}},
 	} {
-		if _, err := watch.New(watch.Options{Group: futago.Group{Monitors: []futago.GroupMonitor{bad}}}); futago.CodeOf(err) != futago.CodeInvalid {
+		if _, err := monitor.New(monitor.Options{Group: futago.Group{Monitors: []futago.GroupMonitor{bad}}}); futago.CodeOf(err) != futago.CodeInvalid {
 			t.Errorf("%+v: %v", bad, err)
 		}
 	}

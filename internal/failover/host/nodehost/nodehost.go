@@ -98,7 +98,7 @@ func (n *Node) Run(ctx context.Context) {
 }
 
 // Report sends the host's report with its network checks and its peer, and returns the leader's orders.
-func (n *Node) Report(ctx context.Context, r futago.GroupReport) (futago.GroupOrders, control.Instant, error) {
+func (n *Node) Report(ctx context.Context, r futago.GroupReport) (futago.GroupOrders, controllerlink.Instant, error) {
 	for _, s := range n.checks.Statuses() { // without their times, which would make each report a new one
 		r.Network = append(r.Network, futago.CheckStatus{Name: s.Name, State: s.State, Detail: s.Detail, Switch: s.Switch})
 	}
@@ -147,7 +147,7 @@ func (n *Node) peerAddresses() (list []netip.Addr) {
 }
 
 // SendEvent gives the leader an event of this host. It fails only if another attempt may succeed.
-func (n *Node) SendEvent(ctx context.Context, r control.Report) error {
+func (n *Node) SendEvent(ctx context.Context, r controllerlink.Report) error {
 	e := groupdef.NodeEvent{What: r.Fact}
 	if fact.Is(r.Fact, groupfact.Report) {
 		e = groupdef.NodeEvent{Group: fact.Arg(r.Fact, "group"), What: r.Fact.Cause}

@@ -42,7 +42,7 @@ func (p *Pool) checkOf(v *futago.GroupVirtualService, server netip.AddrPort) hea
 	case "command":
 		line := fmt.Sprintf("export FUTAGO_SERVER=%s FUTAGO_SERVER_PORT=%d\n%s", at.Addr(), at.Port(), c.Command)
 		check.Look = func(ctx context.Context) error {
-			return watch.CheckCommand(ctx, p.o.Group, p.o.Resource, line)
+			return monitor.CheckCommand(ctx, p.o.Group, p.o.Resource, line)
 		}
 	default:
 		check.Look = func(context.Context) error { return fmt.Errorf("this version has no check of type %q", c.Type) }

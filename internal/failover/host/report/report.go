@@ -60,7 +60,7 @@ func (c *Client) hold() time.Duration { return c.route.Lease() / 6 }
 // counts. The leader answers at once when it has other orders than r.Seen, and after a sixth of
 // the lease otherwise. An error means that no manager has answered as the leader; the caller
 // tries again after a short pause, for a new one may be elected.
-func (c *Client) Report(ctx context.Context, r futago.GroupReport) (o futago.GroupOrders, sent control.Instant, err error) {
+func (c *Client) Report(ctx context.Context, r futago.GroupReport) (o futago.GroupOrders, sent controllerlink.Instant, err error) {
 	// The previous answer's lease lasts at least this long if that answer was on time.
 	ctx, cancel := context.WithTimeout(ctx, c.route.Lease()-c.hold())
 	defer cancel()

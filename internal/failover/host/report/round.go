@@ -15,7 +15,7 @@ const refusalPause = 20 * time.Millisecond
 // attempt is one request to one manager. Its results are valid once it has been received from round.done.
 type attempt struct {
 	to   string
-	sent control.Instant
+	sent controllerlink.Instant
 	groupdef.Reply
 }
 
@@ -61,7 +61,7 @@ func (x *round) deliver(ctx context.Context, r futago.GroupReport) (*attempt, er
 }
 
 func (x *round) send(ctx context.Context, r futago.GroupReport) *attempt {
-	a := &attempt{to: x.to, sent: control.Now()}
+	a := &attempt{to: x.to, sent: controllerlink.Now()}
 	x.open++
 	go func() {
 		a.Reply = x.route.Ask(ctx, a.to, &r)

@@ -110,11 +110,11 @@ func (f *floating) take(ctx context.Context) error {
 	return f.holder.Take(ctx, f.end)
 }
 
-func (f *floating) end() control.Instant { return control.Instant(f.until.Load()) }
+func (f *floating) end() controllerlink.Instant { return controllerlink.Instant(f.until.Load()) }
 
 // Hold implements [Leased]. It takes the address again when it was lost: to a pause of this
 // process, an interface that was down, or somebody who has deleted it.
-func (f *floating) Hold(until control.Instant) {
+func (f *floating) Hold(until controllerlink.Instant) {
 	f.until.Store(int64(until))
 	if !f.mu.TryLock() { // it is being taken or given up, which looks at until itself
 		return
@@ -124,7 +124,7 @@ func (f *floating) Hold(until control.Instant) {
 		return
 	}
 	f.holder.Hold(until)
-	if f.taking || until <= control.Now() || f.holder.Status()[0].Held {
+	if f.taking || until <= controllerlink.Now() || f.holder.Status()[0].Held {
 		return
 	}
 	f.taking = true

@@ -38,8 +38,8 @@ func TestAddress(t *testing.T) {
 	second, _ := host("a", "10.77.0.101/24")
 	other, b := host("b", "10.77.0.100/24")
 	start := func(r Resource) func() error { return func() error { return r.Start(patient(t, 20*time.Second)) } }
-	first.(Leased).Hold(control.Now().After(time.Minute))
-	second.(Leased).Hold(control.Now().After(time.Minute))
+	first.(Leased).Hold(controllerlink.Now().After(time.Minute))
+	second.(Leased).Hold(controllerlink.Now().After(time.Minute))
 	for _, r := range []Resource{first, second} {
 		if err := a(start(r)); err != nil {
 			t.Fatal(err)
@@ -50,7 +50,7 @@ func TestAddress(t *testing.T) {
 			t.Errorf("nobody answers at %s", addr)
 		}
 	}
-	other.(Leased).Hold(control.Now().After(time.Minute))
+	other.(Leased).Hold(controllerlink.Now().After(time.Minute))
 	wantError(t, b(start(other)), futago.CodeConflict, "another host has 10.77.0.100")
 
 	if err := a(func() error { return second.Stop(t.Context()) }); err != nil {
@@ -74,7 +74,7 @@ func TestAddress_Lease(t *testing.T) {
 	r := open(t, futago.GroupResource{Address: &futago.GroupAddress{Address: addr}}, nil)
 	on := l.Host("a").Do
 	const right = 3 * time.Second
-	r.(Leased).Hold(control.Now().After(right))
+	r.(Leased).Hold(controllerlink.Now().After(right))
 	if err := on(func() error { return r.Start(patient(t, 20*time.Second)) }); err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +86,7 @@ func TestAddress_Lease(t *testing.T) {
 		t.Error("the kernel answers after the end of the right")
 	}
 	until(t, "it answers again", func() bool {
-		_ = on(func() error { r.(Leased).Hold(control.Now().After(time.Minute)); return nil })
+		_ = on(func() error { r.(Leased).Hold(controllerlink.Now().After(time.Minute)); return nil })
 		return answers(t, l.Host("c"), addr.Addr())
 	})
 	if err := on(func() error { return r.Stop(t.Context()) }); err != nil {
@@ -100,8 +100,8 @@ func TestAddress_LateRight(t *testing.T) {
 	l := lab.New(t, lab.Config{Hosts: []string{"a"}})
 	addr := netip.MustParsePrefix("10.77.0.100/24")
 	r := open(t, futago.GroupResource{Address: &futago.GroupAddress{Address: addr}}, nil)
-	r.(Leased).Hold(control.Now())
-	time.AfterFunc(100*time.Millisecond, func() { r.(Leased).Hold(control.Now().After(time.Minute)) })
+	r.(Leased).Hold(controllerlink.Now())
+	time.AfterFunc(100*time.Millisecond, func() { r.(Leased).Hold(controllerlink.Now().After(time.Minute)) })
 	for _, f := range []func() error{
 		func() error { return r.Start(patient(t, 20*time.Second)) },
 		func() error { return r.Stop(t.Context()) },
@@ -121,7 +121,7 @@ func TestAddress_Configured(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := open(t, futago.GroupResource{Address: &futago.GroupAddress{Address: addr}}, nil)
-	r.(Leased).Hold(control.Now().After(time.Minute))
+	r.(Leased).Hold(controllerlink.Now().After(time.Minute))
 	wantError(t, l.Host("a").Do(func() error { return r.Start(patient(t, 20*time.Second)) }), futago.CodeConflict, "configured", "the group adds it")
 	if err := l.Host("a").Do(func() error { return r.Stop(t.Context()) }); err != nil {
 		t.Error(err)

@@ -52,7 +52,7 @@ type State struct {
 // Leased is a resource that the kernel itself ends with the right to it.
 type Leased interface {
 	// Hold lets it go on until a moment of the monotonic clock. It returns at once.
-	Hold(until control.Instant)
+	Hold(until controllerlink.Instant)
 }
 
 // Changeable is a resource that can take another definition while it runs.

@@ -37,7 +37,7 @@ func parse[T any](t *testing.T, text string) T {
 
 func configWith(t *testing.T, n2 string, drained ...drain) *config {
 	t.Helper()
-	index := repository.Of(parse[futago.Repository](t, fmt.Sprintf(nodes, n2)))
+	index := node.Of(parse[futago.Repository](t, fmt.Sprintf(nodes, n2)))
 	return resolve(&groupdef.Site{Groups: []futago.Group{parse[futago.Group](t, group)}, States: []futago.GroupState{{Group: "web", Host: "a", Wanted: true}}}, drained, index)
 }
 

@@ -18,7 +18,7 @@ import (
 // config is the committed state of all virtual services. It is immutable.
 type config struct {
 	services []*service
-	nodes    *repository.Index
+	nodes    *node.Index
 	// staleDrains are the names of drains whose server no longer exists.
 	staleDrains []string
 }
@@ -96,7 +96,7 @@ func load(ctx context.Context, replica *task.Replica) (*config, error) {
 	return resolve(site, drained, nodes), nil
 }
 
-func resolve(site *groupdef.Site, drained []drain, nodes *repository.Index) *config {
+func resolve(site *groupdef.Site, drained []drain, nodes *node.Index) *config {
 	c, room := &config{nodes: nodes}, lb.MaxServers
 	for _, g := range site.Groups {
 		var floating []netip.Addr
@@ -129,7 +129,7 @@ func resolve(site *groupdef.Site, drained []drain, nodes *repository.Index) *con
 }
 
 // addScope adds the nodes of the scope, up to a total number of servers.
-func (v *service) addScope(nodes *repository.Index, limit int) {
+func (v *service) addScope(nodes *node.Index, limit int) {
 	scope := v.def.Scope
 	if nodes.Nodes(scope) == nil {
 		if _, exists := nodes.Scope(scope); !exists {

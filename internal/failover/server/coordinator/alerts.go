@@ -164,7 +164,7 @@ func (w *watch) update(list []futago.GroupStatus, now time.Time) {
 // beingPlaced reports whether a new group is within the time that the leader may take to choose its first host.
 func beingPlaced(g *futago.GroupStatus, now time.Time) bool {
 	neverGranted := g.Whole() == futago.GroupWaiting && g.State.Event == ""
-	return neverGranted && now.Sub(g.State.Since).Abs() < groups.Patience+statusInterval
+	return neverGranted && now.Sub(g.State.Since).Abs() < placement.Patience+statusInterval
 }
 
 // down reports a group that needs an operator.
@@ -323,7 +323,7 @@ func occurrence(report *futago.Fact) alert.Signal {
 	}
 	group, step := fact.Arg(report, "group"), report.Cause
 	switch {
-	case fact.Is(step, finding.HostReset):
+	case fact.Is(step, clusterfact.HostReset):
 		s := alert.System(hostReset, fact.Arg(report, "host"), alert.Warning, step)
 		s.Kind, s.Expire = alert.Again, task.OccurrenceLife
 		return s

@@ -74,7 +74,7 @@ func (h *modelHost) check(o futago.GroupOrder, r *rand.Rand) {
 
 // groupSim joins the real planner and alerts to two model hosts.
 type groupSim struct {
-	*groups.World
+	*placement.World
 	t     *testing.T
 	rand  *rand.Rand
 	now   time.Time
@@ -89,7 +89,7 @@ type groupSim struct {
 var groupHosts = []futago.MemberID{"a", "b"}
 
 func (s *groupSim) elect() {
-	s.World = &groups.World{Leader: "a", Elected: s.now, Lease: 3 * time.Second, Groups: s.Groups, States: s.States}
+	s.World = &placement.World{Leader: "a", Elected: s.now, Lease: 3 * time.Second, Groups: s.Groups, States: s.States}
 	s.watch = newWatch(task.NewAlerts(s))
 	s.watch.alerts.Adopt(slices.Collect(maps.Values(s.live)))
 }
@@ -104,7 +104,7 @@ func (s *groupSim) Submit(_ context.Context, in alert.Input) error {
 
 func described(g futago.GroupStatus) *futago.GroupStatus {
 	g.On = slices.Clone(g.On)
-	groups.Describe(&g)
+	placement.Describe(&g)
 	return &g
 }
 
@@ -116,8 +116,8 @@ func (s *groupSim) status() []futago.GroupStatus {
 	if s.Groups == nil {
 		return nil
 	}
-	g := futago.GroupStatus{Group: s.Groups[0], State: s.States[0], Problem: fact.Text(groups.ProblemFacts(s.World, s.now)["g"])}
-	g.ProblemFact = groups.ProblemFacts(s.World, s.now)["g"]
+	g := futago.GroupStatus{Group: s.Groups[0], State: s.States[0], Problem: fact.Text(placement.ProblemFacts(s.World, s.now)["g"])}
+	g.ProblemFact = placement.ProblemFacts(s.World, s.now)["g"]
 	if s.legacy {
 		g.Problem, g.ProblemFact = fact.AsReleased(g.Problem, g.ProblemFact), nil
 	}
@@ -143,7 +143,7 @@ func (s *groupSim) set() {
 }
 
 func (s *groupSim) operate(verb futago.GroupVerb) {
-	if next, err := groups.Operate(s.Groups[0], s.States[0], futago.GroupWord{Verb: verb}, "admin", s.now); err == nil {
+	if next, err := placement.Operate(s.Groups[0], s.States[0], futago.GroupWord{Verb: verb}, "admin", s.now); err == nil {
 		next.Awaits = next.Awaits && !next.Wanted
 		s.States[0] = next
 	}
@@ -182,7 +182,7 @@ func (s *groupSim) pass(seconds int) {
 		if err := s.watch.alerts.Commit(s.t.Context()); err != nil {
 			s.t.Fatal(err)
 		}
-		steps, _ := groups.Plan(s.World, s.now)
+		steps, _ := placement.Plan(s.World, s.now)
 		for _, step := range steps {
 			s.commit(&command.StepGroup{State: *step.Group, Facts: step.Facts})
 		}
@@ -259,7 +259,7 @@ func recoverOnlyOnEvidence(t *testing.T, seeds int, legacy bool) {
 	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			s := &groupSim{
-				World: &groups.World{}, t: t, rand: rand.New(rand.NewPCG(seed, 1)), now: time.Unix(1_800_000_000, 0), seen: seen, legacy: legacy,
+				World: &placement.World{}, t: t, rand: rand.New(rand.NewPCG(seed, 1)), now: time.Unix(1_800_000_000, 0), seen: seen, legacy: legacy,
 				hosts: map[futago.MemberID]*modelHost{"a": {sick: map[string]bool{}}, "b": {sick: map[string]bool{}}}, live: map[alert.Subject]alert.Alert{},
 			}
 			s.elect()

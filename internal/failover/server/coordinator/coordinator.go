@@ -54,7 +54,7 @@ type Options struct {
 	Balancer *balancer.Balancer
 	// Fencer powers off the peer's host, if that has a fence device.
 	Fencer *fencing.Fencer
-	// FenceVote returns the arguments of [groups.World.SetFenceVote].
+	// FenceVote returns the arguments of [placement.World.SetFenceVote].
 	FenceVote func() (active bool, left time.Time)
 	// Served returns the nodes that an agent serves, and AgentIssuer is the key of the agents' CA.
 	Served      func(futago.Agent) (current, former []futago.FacilityID, err error)
@@ -72,7 +72,7 @@ type Coordinator struct {
 	mu        sync.Mutex // guards the fields below, and those of each pair and node
 	managers  pair
 	pairs     []*pair // of nodes, by name
-	nodes     map[futago.MemberID]*node
+	nodes     map[futago.MemberID]*pairNode
 	strays    map[futago.MemberID]stray
 	fenceable map[futago.MemberID]bool // the hosts with a fence device
 	quorum    groupdef.Quorum
@@ -84,7 +84,7 @@ type Coordinator struct {
 // pair is two hosts with their groups. Each pair is planned by itself.
 type pair struct {
 	groupdef.Pair
-	world      groups.World
+	world      placement.World
 	masker     *runoutput.Masker // of the groups' credentials
 	conditions hostConditions
 	// due is when it is planned next. The zero value means at once.
@@ -99,7 +99,7 @@ func New(env task.Env, o Options) *Coordinator {
 		env: env, opts: o, reported: make(chan struct{}, 1), loaded: make(chan struct{}), changed: make(chan struct{}),
 		devices:  task.WatchAll(fence.Devices.Records()),
 		strays:   map[futago.MemberID]stray{},
-		managers: pair{world: groups.World{Leader: env.Member, Elected: o.Term.Elected, Lease: o.Lease}},
+		managers: pair{world: placement.World{Leader: env.Member, Elected: o.Term.Elected, Lease: o.Lease}},
 	}
 }
 
@@ -154,10 +154,10 @@ func (c *Coordinator) postpone(p *pair, err error) {
 }
 
 // planDue returns the steps of the pairs that are due, and when the next one is.
-func (c *Coordinator) planDue(now time.Time) (plans map[*pair][]groups.Step, next time.Time) {
+func (c *Coordinator) planDue(now time.Time) (plans map[*pair][]placement.Step, next time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	plans, next = map[*pair][]groups.Step{}, now.Add(task.MaxWait)
+	plans, next = map[*pair][]placement.Step{}, now.Add(task.MaxWait)
 	for _, p := range c.all() {
 		if p.retry.After(p.due) {
 			p.due = p.retry
@@ -176,7 +176,7 @@ func (c *Coordinator) planDue(now time.Time) (plans map[*pair][]groups.Step, nex
 }
 
 // plan returns the next steps of a pair, and sets when it is due again. The caller holds mu.
-func (c *Coordinator) plan(p *pair, now time.Time) []groups.Step {
+func (c *Coordinator) plan(p *pair, now time.Time) []placement.Step {
 	if !p.OfManagers() {
 		c.observeNodes(p, now)
 	}
@@ -185,7 +185,7 @@ func (c *Coordinator) plan(p *pair, now time.Time) []groups.Step {
 		off := fencer != nil && fencer.Off()
 		p.world.SetHostFencing(h, fencer != nil && c.fenceable[h], off)
 	}
-	steps, next := groups.Plan(&p.world, now)
+	steps, next := placement.Plan(&p.world, now)
 	if len(steps) > 0 {
 		return steps
 	}
@@ -208,7 +208,7 @@ func (c *Coordinator) plan(p *pair, now time.Time) []groups.Step {
 
 // commit proposes transitions in order and stops at the first conflict. It retries one whose
 // outcome is unknown, because the next may depend on it.
-func (c *Coordinator) commit(ctx context.Context, replica *task.Replica, steps []groups.Step) error {
+func (c *Coordinator) commit(ctx context.Context, replica *task.Replica, steps []placement.Step) error {
 	for _, s := range steps {
 		var p command.Proposal
 		if s.Group != nil {

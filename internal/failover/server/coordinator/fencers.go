@@ -29,7 +29,7 @@ func (c *Coordinator) takeDevices(ctx context.Context, devices []fence.Device, f
 	}
 }
 
-func (n *node) stopFencer() {
+func (n *pairNode) stopFencer() {
 	if n.fencer != nil {
 		n.cancelFencer()
 		n.fencer = nil

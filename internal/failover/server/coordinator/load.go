@@ -72,7 +72,7 @@ func (c *Coordinator) takePairs(defined []groupdef.Pair) {
 	for _, def := range defined {
 		p := known[def.Name]
 		if p == nil { // its hosts' silence counts from now
-			p = &pair{world: groups.World{Leader: c.env.Member, Elected: time.Now(), Lease: c.opts.Lease}}
+			p = &pair{world: placement.World{Leader: c.env.Member, Elected: time.Now(), Lease: c.opts.Lease}}
 		}
 		p.Pair = def
 		c.pairs = append(c.pairs, p)
@@ -103,14 +103,14 @@ func (p *pair) take(site *groupdef.Site, version clusterversion.Version) {
 }
 
 // takeNodes keeps what is known of the nodes that are still in their pairs. The caller holds mu.
-func (c *Coordinator) takeNodes(site *groupdef.Site, index *repository.Index) {
+func (c *Coordinator) takeNodes(site *groupdef.Site, index *node.Index) {
 	known := c.nodes
-	c.nodes = map[futago.MemberID]*node{}
+	c.nodes = map[futago.MemberID]*pairNode{}
 	for _, p := range c.pairs {
 		for _, h := range p.Hosts() {
 			n := known[h]
 			if n == nil || n.pair != p {
-				n = &node{pair: p, paired: time.Now()}
+				n = &pairNode{pair: p, paired: time.Now()}
 			}
 			n.state, n.addresses = site.Host(h), addressesOf(index, h)
 			c.nodes[h] = n
@@ -124,7 +124,7 @@ func (c *Coordinator) takeNodes(site *groupdef.Site, index *repository.Index) {
 }
 
 // addressesOf returns where a node's peer reaches it: at its addresses, or else by its host names.
-func addressesOf(index *repository.Index, h futago.MemberID) (list []string) {
+func addressesOf(index *node.Index, h futago.MemberID) (list []string) {
 	n, _ := index.Node(futago.FacilityID(h))
 	if len(n.Addresses) == 0 {
 		return n.HostNames

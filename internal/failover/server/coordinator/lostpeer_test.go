@@ -34,7 +34,7 @@ func (s *pairSite) operate(w futago.GroupWord) {
 	s.Must(err)
 	pair, _, err := kinds.Pairs.Records().Get(s.Context(), s.Replica().Records(), "files")
 	s.Must(err)
-	next, err := groups.Operate(pair.Resolve(g), s.share(), w, "admin", time.Now())
+	next, err := placement.Operate(pair.Resolve(g), s.share(), w, "admin", time.Now())
 	s.Must(err)
 	s.Must(s.Propose(&command.StepGroup{State: next}))
 	time.Sleep(30 * time.Second)
@@ -44,7 +44,7 @@ func (s *pairSite) confirmOff(off futago.MemberID) {
 	site, err := s.Replica().Store.GroupSite(s.Context())
 	s.Must(err)
 	for _, h := range site.Hosts {
-		next, awaited := groups.ConfirmOff(h, off)
+		next, awaited := placement.ConfirmOff(h, off)
 		if awaited {
 			s.Must(s.Propose(&command.StepGroupHost{State: next}))
 		}

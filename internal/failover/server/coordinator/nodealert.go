@@ -40,7 +40,7 @@ func (c *Coordinator) nodeHealth() map[futago.MemberID]nodeHealth {
 	return all
 }
 
-func (n *node) health(lease time.Duration) nodeHealth {
+func (n *pairNode) health(lease time.Duration) nodeHealth {
 	heard := n.pair.world.Heard(n.state.Host)
 	h := nodeHealth{proven: time.Since(heard.At) < lease && time.Since(heard.Since) > refusalLife}
 	if n.refusal != nil && time.Since(n.refusedAt) < refusalLife {
@@ -59,7 +59,7 @@ func (n *node) health(lease time.Duration) nodeHealth {
 	}
 	_, problems := new(n.fencer.Status()).Assess()
 	for _, problem := range problems {
-		if fact.Is(problem, finding.FenceUnchecked) {
+		if fact.Is(problem, clusterfact.FenceUnchecked) {
 			h.proven = false
 			continue
 		}

@@ -18,7 +18,7 @@ import (
 )
 
 // node is a host of a pair other than the managers'.
-type node struct {
+type pairNode struct {
 	pair      *pair
 	paired    time.Time // when this leader learned of it
 	state     futago.GroupHostState
@@ -38,7 +38,7 @@ type node struct {
 // sender is the identity with which a node reports.
 type sender struct{ agent, machine string }
 
-func (n *node) is(s sender) bool { return s == sender{n.state.Agent, n.state.Machine} }
+func (n *pairNode) is(s sender) bool { return s == sender{n.state.Agent, n.state.Machine} }
 
 // maxMachine limits [groupdef.NodeReport.Machine], which enters the log.
 const maxMachine = 64
@@ -85,7 +85,7 @@ func (c *Coordinator) ReportNode(ctx context.Context, replica *task.Replica, a f
 }
 
 // hearNode records the report of an admitted node, unless it repeats an unknown one. The caller holds mu.
-func (c *Coordinator) hearNode(n *node, in groupdef.NodeReport, at time.Time) (_ futago.GroupReport, heard bool) {
+func (c *Coordinator) hearNode(n *pairNode, in groupdef.NodeReport, at time.Time) (_ futago.GroupReport, heard bool) {
 	p, repeated := n.pair, in.Digest == n.digest
 	if !repeated {
 		if in.Report == nil {
@@ -103,7 +103,7 @@ func (c *Coordinator) hearNode(n *node, in groupdef.NodeReport, at time.Time) (_
 }
 
 // nodeOrders returns the orders for a host that was heard as n, which is nil outside a pair. The caller holds mu.
-func (c *Coordinator) nodeOrders(replica *task.Replica, h futago.MemberID, n *node, from sender) (futago.GroupOrders, error) {
+func (c *Coordinator) nodeOrders(replica *task.Replica, h futago.MemberID, n *pairNode, from sender) (futago.GroupOrders, error) {
 	switch {
 	case n != c.nodes[h], n != nil && !n.is(from):
 		return futago.GroupOrders{}, errNewIdentity
@@ -125,7 +125,7 @@ func (c *Coordinator) nodeOrders(replica *task.Replica, h futago.MemberID, n *no
 
 // admit records the identity with which a node reports. From then on its groups do not depend on
 // the agent's process, and no other host gets its orders.
-func (c *Coordinator) admit(ctx context.Context, replica *task.Replica, n *node, a futago.Agent, in groupdef.NodeReport) error {
+func (c *Coordinator) admit(ctx context.Context, replica *task.Replica, n *pairNode, a futago.Agent, in groupdef.NodeReport) error {
 	served, _, unknown := c.opts.Served(a)
 	c.mu.Lock()
 	state := n.state
@@ -153,12 +153,12 @@ func (c *Coordinator) admit(ctx context.Context, replica *task.Replica, n *node,
 	state.Unconfirmed = state.Unconfirmed || bringsGroups
 	state.Agent, state.Machine = a.ID, in.Machine
 	news := groupfact.NodeAdmitted.New(state.Pair, a.Name)
-	step := groups.Step{Host: &state, Reports: []string{fact.Text(news)}, Facts: []*futago.Fact{groupfact.HostReport.New(in.Host, news)}}
-	return c.commit(ctx, replica, []groups.Step{step})
+	step := placement.Step{Host: &state, Reports: []string{fact.Text(news)}, Facts: []*futago.Fact{groupfact.HostReport.New(in.Host, news)}}
+	return c.commit(ctx, replica, []placement.Step{step})
 }
 
 // nodeOf returns the node that reports with an agent's identity, or nil. The caller holds mu.
-func (c *Coordinator) nodeOf(a futago.Agent) *node {
+func (c *Coordinator) nodeOf(a futago.Agent) *pairNode {
 	for _, n := range c.nodes {
 		if n.state.Agent == a.ID {
 			return n
@@ -203,7 +203,7 @@ func (c *Coordinator) eventOf(a futago.Agent, e groupdef.NodeEvent) (*futago.Fac
 	what := fact.EditArgs(e.What, n.pair.masker.Text)
 	own := slices.ContainsFunc(n.pair.world.Groups, func(g futago.Group) bool { return g.Name == e.Group })
 	switch {
-	case fact.Is(what, finding.HostReset):
+	case fact.Is(what, clusterfact.HostReset):
 		return groupfact.HostReport.New(n.state.Host, what), nil
 	case own && what != nil && !fact.Is(what, groupfact.HostGivesUp): // that one names a group of its own
 		return groupfact.Report.New(e.Group, what), nil

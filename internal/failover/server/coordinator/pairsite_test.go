@@ -76,7 +76,7 @@ func withPairs(test func(*pairSite)) func(*tasktest.Sim) {
 		s.SetAgents(tokenAgents{})
 		for i, id := range []futago.FacilityID{"fs1", "fs2", "fs3", "web1", "web2"} {
 			address := netip.AddrFrom4([4]byte{192, 0, 2, byte(i + 1)})
-			s.Edit(func(e *repository.Edit) error {
+			s.Edit(func(e *node.Edit) error {
 				return e.PutNode(futago.Node{ID: id, Platform: futago.PlatformLinux, Addresses: []netip.Addr{address}})
 			})
 			s.boot(string(id), &simNode{agent: s.enrol(string(id), id)})
@@ -99,7 +99,7 @@ func (s *pairSite) enrol(name string, node futago.FacilityID) futago.Agent {
 	return a
 }
 
-func instant() control.Instant { return control.Instant(time.Since(tasktest.Epoch)) }
+func instant() controllerlink.Instant { return controllerlink.Instant(time.Since(tasktest.Epoch)) }
 
 func (s *pairSite) boot(name string, n *simNode) {
 	s.mu.Lock()

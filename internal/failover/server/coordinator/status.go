@@ -57,16 +57,16 @@ func (c *Coordinator) Status() (g Status) {
 		for _, h := range p.Hosts() {
 			c.describeHost(&g, &p.world, h)
 		}
-		maps.Copy(g.ProblemFacts, groups.ProblemFacts(&p.world, time.Now()))
+		maps.Copy(g.ProblemFacts, placement.ProblemFacts(&p.world, time.Now()))
 	}
 	g.Problems = texts(g.ProblemFacts)
 	return g
 }
 
 // describeHost adds one host to a status. The caller holds mu.
-func (c *Coordinator) describeHost(g *Status, w *groups.World, h futago.MemberID) {
-	g.Fates[h] = groups.IfLost(w, h, time.Now())
-	g.ExcludedFacts[h] = groups.Exclusions(w, h, time.Now())
+func (c *Coordinator) describeHost(g *Status, w *placement.World, h futago.MemberID) {
+	g.Fates[h] = placement.IfLost(w, h, time.Now())
+	g.ExcludedFacts[h] = placement.Exclusions(w, h, time.Now())
 	g.Excluded[h] = texts(g.ExcludedFacts[h])
 	last, expected := w.Heard(h), w.Elected
 	exists := h == w.Leader || c.quorum != groupdef.OneManager
@@ -161,7 +161,7 @@ func (s *Status) Fill(st *futago.GroupStatus) {
 			markSilent(st, h)
 		}
 	}
-	groups.Describe(st)
+	placement.Describe(st)
 }
 
 // reportOf returns the index in On of a host's report of a group, or -1.

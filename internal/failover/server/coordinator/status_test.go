@@ -13,7 +13,7 @@ import (
 
 func TestSilentHostCannotTakeOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := Coordinator{managers: pair{world: groups.World{Leader: "a", Elected: time.Now(), Lease: 3 * time.Second}}}
+		c := Coordinator{managers: pair{world: placement.World{Leader: "a", Elected: time.Now(), Lease: 3 * time.Second}}}
 		check := func(when string, want bool, hosts ...futago.MemberID) {
 			g, s := futago.GroupStatus{Group: futago.Group{Name: "files", Hosts: hosts}, State: futago.GroupState{Wanted: true, Host: "a"}}, c.Status()
 			s.Fill(&g)

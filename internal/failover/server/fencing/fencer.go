@@ -210,14 +210,14 @@ func (f *Fencer) Status() fence.HostFencing {
 	if need.vote {
 		keep = f.self
 	}
-	confirm := finding.ConfirmFence.New(f.peer, f.self, keep)
+	confirm := clusterfact.ConfirmFence.New(f.peer, f.self, keep)
 	switch {
 	case refusal != nil:
 		s.WaitingFact = fact.Of(refusal)
 	case waits && f.failure != "":
-		s.WaitingFact = finding.FencingFails.New(f.peer, fact.Sentence(f.failure), confirm)
+		s.WaitingFact = clusterfact.FencingFails.New(f.peer, fact.Sentence(f.failure), confirm)
 	case waits:
-		s.WaitingFact = finding.Fencing.New(f.peer, confirm)
+		s.WaitingFact = clusterfact.Fencing.New(f.peer, confirm)
 	}
 	s.Waiting = fact.Text(s.WaitingFact)
 	return s

@@ -71,7 +71,7 @@ type Registry struct {
 }
 
 type config struct {
-	nodes  *repository.Index
+	nodes  *node.Index
 	guests map[string]definition
 }
 

@@ -80,17 +80,17 @@ func (g *Gate) Check(ctx context.Context, replica *task.Replica, node futago.Fac
 		}
 		task.Sleep(ctx, time.Second)
 		if c.verdict.Away {
-			return "", owed.FileAway.Error(futago.CodeUnavailable, wanted.Work)
+			return "", workfact.FileAway.Error(futago.CodeUnavailable, wanted.Work)
 		}
-		return "", owed.FileOpen.Error(futago.CodeUnavailable, wanted.Work)
+		return "", workfact.FileOpen.Error(futago.CodeUnavailable, wanted.Work)
 	case <-ctx.Done():
 		return "", ctx.Err()
 	case <-time.After(min(maxWait, left/2)):
 	}
 	if left < maxWait+lastTry {
-		return fact.Text(owed.FileUnchecked.New(wanted.Work, wanted.Node)), nil
+		return fact.Text(workfact.FileUnchecked.New(wanted.Work, wanted.Node)), nil
 	}
-	return "", owed.FileUnchecked.Error(futago.CodeUnavailable, wanted.Work, wanted.Node)
+	return "", workfact.FileUnchecked.Error(futago.CodeUnavailable, wanted.Work, wanted.Node)
 }
 
 func (g *Gate) join(wanted consumed.Check) *check {

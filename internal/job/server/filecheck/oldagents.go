@@ -32,5 +32,5 @@ func (o OldAgents) Warning(nodes ...futago.FacilityID) *futago.Fact {
 	if len(nodes) == 0 {
 		return nil
 	}
-	return owed.OldAgent.New(work.Names(nodes))
+	return workfact.OldAgent.New(work.Names(nodes))
 }

@@ -209,11 +209,11 @@ func TestSimReplacedFileIsNotRetried(t *testing.T) {
 		b.deliver("orders.csv")
 		monday := b.play("load n1")
 		finish := b.upload("orders.csv")
-		wantRefusal(b.Sim, "retry u", owed.FileGone)
+		wantRefusal(b.Sim, "retry u", workfact.FileGone)
 		finish()
 		b.play()
 		for _, line := range []string{"retry u", "retry u --again", "retry u --as-is", "continue " + monday} {
-			wantRefusal(b.Sim, line, owed.FileReplaced)
+			wantRefusal(b.Sim, line, workfact.FileReplaced)
 		}
 		for _, verb := range []futago.JobVerb{"resume", "start"} {
 			_, err := checked(b.Sim, futago.JobOperation{Session: monday, Verb: verb})
@@ -225,7 +225,7 @@ func TestSimReplacedFileIsNotRetried(t *testing.T) {
 		b.setTrigger("renamed", "u", "")
 		change(b.Sim, kinds.Triggers, resource.Change{Remove: "in"})
 		b.poll()
-		wantRefusal(b.Sim, "retry u", owed.FileReplaced)
+		wantRefusal(b.Sim, "retry u", workfact.FileReplaced)
 		mustPaste(b.Sim, "waive u")
 		wantNotices(b.Sim, b.ops, "job-failed", "critical removed")
 		wantNotices(b.Sim, b.ops, "job-file-changed", "")
@@ -241,7 +241,7 @@ func TestSimChangeInPlaceIsOneWarning(t *testing.T) {
 		b.overwrite("a.csv")
 		wantSaid(b.Sim, "job-file-changed", "a.csv", "changed: true")
 		b.overwrite("b.csv")
-		wantRefusal(b.Sim, "retry u", owed.FileChanged)
+		wantRefusal(b.Sim, "retry u", workfact.FileChanged)
 		wantRuns(b.Sim, mustPaste(b.Sim, "retry u --as-is").Session, "load n1")
 		b.has("a b b", "")
 		wantNotices(b.Sim, b.ops, "job-file-changed", "warning")
@@ -319,7 +319,7 @@ func TestSimReplacedFileNeverStarts(t *testing.T) {
 			b.has("a b", "b missed")
 			wantSaid(b.Sim, "job-not-started", "futago job waive")
 			b.play()
-			wantRefusal(b.Sim, "retry u", owed.FileReplaced)
+			wantRefusal(b.Sim, "retry u", workfact.FileReplaced)
 		})
 	})
 	t.Run("while the managers are away", func(t *testing.T) {

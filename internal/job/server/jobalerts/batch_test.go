@@ -62,7 +62,7 @@ func changePlan(s *tasktest.Sim, op batch.PlanOperation) {
 	s.Must(err)
 	states, err := s.Replica().Store.TriggerStates(s.Context())
 	s.Must(err)
-	x, err := triggers.New(stored, nil)
+	x, err := trigger.New(stored, nil)
 	s.Must(err)
 	step, _, err := x.Operate(states[0], op, "test", time.Now())
 	s.Must(err)

@@ -102,7 +102,7 @@ func (r *round) forecast(ctx context.Context, h *futago.SessionHead, usual batch
 		return err
 	}
 	now := r.Env.Now()
-	for _, e := range jobs.Forecast(now, s, usual) {
+	for _, e := range engine.Forecast(now, s, usual) {
 		if late := e.End.Sub(e.Deadline).Round(time.Second); late > 0 && !e.Passed && now.Before(e.Deadline) {
 			r.raiseDelay(h.ID+"/"+string(e.Job), h, jobfact.WillBeLate.New(titleOf(h.Unit, e.Job), e.Deadline.Sub(now).Round(time.Second), late))
 		}
@@ -137,7 +137,7 @@ func (r *round) closeDelays(ctx context.Context, stalled map[string]bool) error 
 		}
 		p, outcome := alert.Removed, jobfact.NotInTime
 		missed := func(e batch.Estimate) bool { return e.Job == j.Job && e.End.After(e.Deadline) }
-		if j.Reason == futago.JobRan && j.Status != futago.JobAbnormal && !slices.ContainsFunc(jobs.Forecast(r.Env.Now(), s, nil), missed) {
+		if j.Reason == futago.JobRan && j.Status != futago.JobAbnormal && !slices.ContainsFunc(engine.Forecast(r.Env.Now(), s, nil), missed) {
 			p, outcome = alert.OK, jobfact.InTime
 		}
 		r.alerts.Send(about(id, jobSignal(jobDelayed, subject.Key, s.Start.Unit.ID, p, outcome.New(name))))

@@ -158,7 +158,7 @@ func (r *round) raise(ctx context.Context, s *session, x *work.Record, list []fa
 // too long, the failure is cut.
 func (g *group) failedSignal() alert.Signal {
 	x := g.speaker
-	rest, failure := x.Rest(g.count, g.since, g.lacksFile, g.outer), cmp.Or(x.Remembered(), owed.Failed.New(x.Unit))
+	rest, failure := x.Rest(g.count, g.since, g.lacksFile, g.outer), cmp.Or(x.Remembered(), workfact.Failed.New(x.Unit))
 	if x.Caution() == nil {
 		rest = fact.All(g.caution, rest)
 	}
@@ -254,7 +254,7 @@ func endSignal(x *work.Record, s alert.Subject) alert.Signal {
 	case x.Superseded() && x.Waiver.Recovery:
 		return signalOf(x, s, alert.OK, why, x.Waiver.Session)
 	case why != nil || x.Alerts.Unproven || x.Unfinished():
-		return signalOf(x, s, alert.Removed, fact.All(cmp.Or(why, owed.Unproven.New(x.Unit)), x.Subject()), x.Latest)
+		return signalOf(x, s, alert.Removed, fact.All(cmp.Or(why, workfact.Unproven.New(x.Unit)), x.Subject()), x.Latest)
 	}
-	return signalOf(x, s, alert.OK, fact.All(owed.Complete.New(x.Unit), x.Subject()), x.Last().Session)
+	return signalOf(x, s, alert.OK, fact.All(workfact.Complete.New(x.Unit), x.Subject()), x.Last().Session)
 }

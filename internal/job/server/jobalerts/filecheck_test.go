@@ -109,10 +109,10 @@ func TestSimAgentChecksTheFile(t *testing.T) {
 		b.remove("gone.csv")
 		b.wantStop(retry(id), "is gone")
 		time.Sleep(settling)
-		wantRefusal(b.Sim, "retry "+id, owed.FileGone)
+		wantRefusal(b.Sim, "retry "+id, workfact.FileGone)
 		b.setTrigger("renamed", "u", "")
 		b.removeTrigger("in")
-		wantRefusal(b.Sim, "retry "+id, owed.FileGone)
+		wantRefusal(b.Sim, "retry "+id, workfact.FileGone)
 		b.wantStart(retry(id + " --as-is"))
 		b.play()
 
@@ -271,7 +271,7 @@ func TestSimResolvingWaivesAtOnce(t *testing.T) {
 		b.deliver("a.csv")
 		id := b.play("load n1")
 		resolve(b.Sim, wantSaid(b.Sim, "job-failed"))
-		wantRefusal(b.Sim, "retry u", owed.NoneOpen)
+		wantRefusal(b.Sim, "retry u", workfact.NoneOpen)
 		wantText(b.Sim, mustPaste(b.Sim, "retry "+id).Note, "this work was waived by")
 		_, err := paste(b.Sim, "retry "+id)
 		wantText(b.Sim, fmt.Sprint(err), "already running")
@@ -284,7 +284,7 @@ func TestSimChangeThatNoJobReadsStaysAWarning(t *testing.T) {
 		b.deliver("a.csv")
 		id := b.play("report n1")
 		b.overwrite("a.csv")
-		wantRefusal(b.Sim, "retry u --as-is", owed.OlderFileRead)
+		wantRefusal(b.Sim, "retry u --as-is", workfact.OlderFileRead)
 		wantText(b.Sim, mustPaste(b.Sim, "retry u --as-is --from report").Note, "keeps load from before", "--as-is --from JOB")
 		b.play()
 		wantNotices(b.Sim, b.ops, "job-file-changed", "warning")
@@ -306,9 +306,9 @@ func TestSimLaterFileMayHaveBeenMovedOverIt(t *testing.T) {
 		monday := fail()
 		b.deliver("orders.csv")
 		tuesday := fail()
-		wantRefusal(b.Sim, "retry "+monday, owed.FileOvertaken)
+		wantRefusal(b.Sim, "retry "+monday, workfact.FileOvertaken)
 		_, err := checked(b.Sim, futago.JobOperation{Session: monday, Verb: "resume"})
-		if !fact.Is(fact.InError(err), owed.FileOvertaken) {
+		if !fact.Is(fact.InError(err), workfact.FileOvertaken) {
 			b.Errorf("got %v, want the same refusal of a resume", err)
 		}
 
@@ -316,7 +316,7 @@ func TestSimLaterFileMayHaveBeenMovedOverIt(t *testing.T) {
 		b.deliver("orders.csv")
 		mustPaste(b.Sim, "retry "+listed(b.Sim, "u")[2].ID) // its first session is by hand
 		wednesday := fail()
-		wantRefusal(b.Sim, "retry "+tuesday, owed.FileOvertaken)
+		wantRefusal(b.Sim, "retry "+tuesday, workfact.FileOvertaken)
 		mustPaste(b.Sim, "retry "+wednesday)
 		b.play()
 		mustPaste(b.Sim, "retry "+monday+" --as-is")

@@ -292,7 +292,7 @@ func (n *fileNights) waiveNestedUnit() {
 	time.Sleep(n.Within(settling))
 	n.told += mustPaste(n.Sim, "waive part").Work
 	time.Sleep(n.Within(settling))
-	wantRefusal(n.Sim, "retry whole", owed.NeedsWaived)
+	wantRefusal(n.Sim, "retry whole", workfact.NeedsWaived)
 	_, err := paste(n.Sim, "retry whole")
 	choice := advised.FindAllStringSubmatch(err.Error(), -1)[n.Rand.IntN(2)]
 	out := mustPaste(n.Sim, strings.TrimPrefix(choice[1], "job ")+" "+choice[2])
@@ -423,13 +423,13 @@ func (n *fileNights) pasteAll(line string, depth int) {
 		n.told += out.Work
 	case err == nil:
 		n.runJobs()
-	case fact.Is(refusal, owed.FileChanged) && n.isOwn(out.Work), fact.Is(refusal, owed.ReplacedAfterUse):
+	case fact.Is(refusal, workfact.FileChanged) && n.isOwn(out.Work), fact.Is(refusal, workfact.ReplacedAfterUse):
 		n.pasteAll(line+" --as-is", depth+1)
-	case fact.Is(refusal, owed.OlderFileRead):
+	case fact.Is(refusal, workfact.OlderFileRead):
 		n.chooseRetry(out.Work, err.Error(), depth+1)
-	case fact.Is(refusal, owed.FileReplaced) && n.hasLoaded(out.Work) && !strings.Contains(line, "--unknown"):
+	case fact.Is(refusal, workfact.FileReplaced) && n.hasLoaded(out.Work) && !strings.Contains(line, "--unknown"):
 		n.Fatalf("%s: its file is loaded, but the rest is refused: %v", line, err)
-	case fact.Is(refusal, owed.NothingLeft): // the alert was read before another command ended it
+	case fact.Is(refusal, workfact.NothingLeft): // the alert was read before another command ended it
 	default:
 		n.follow(err.Error(), depth+1)
 	}

@@ -91,8 +91,8 @@ func TestSimLoadedFileIsNotDeliveredAgain(t *testing.T) {
 			b.play(failing)
 			b.deliver("a.csv")
 			b.play()
-			wantRefusal(b.Sim, repair, owed.ReplacedAfterUse)
-			wantRefusal(b.Sim, "retry u --as-is --from load", owed.FileReplaced)
+			wantRefusal(b.Sim, repair, workfact.ReplacedAfterUse)
+			wantRefusal(b.Sim, "retry u --as-is --from load", workfact.FileReplaced)
 			id := mustPaste(b.Sim, repair+" --as-is").Session
 			b.wantStart(id)
 			wantRuns(b.Sim, id, "post n1")
@@ -165,7 +165,7 @@ func TestSimNestedDecisionByTheOuterUnit(t *testing.T) {
 				beginRun(b.Sim, r)
 				b.Must(b.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: ends[r.Node], ExitCode: 3}}))
 			}
-			wantRefusal(b.Sim, "retry "+target, owed.Undecided)
+			wantRefusal(b.Sim, "retry "+target, workfact.Undecided)
 			mustPaste(b.Sim, "retry "+target+" --unknown")
 		}
 		wantRuns(b.Sim, outer, "load n1, load n2")
@@ -179,7 +179,7 @@ func TestSimStopKeepsTheDoubtOfARun(t *testing.T) {
 		r := b.nextRun(id)
 		beginRun(b.Sim, r)
 		b.Must(b.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunIndeterminate, Detail: "it may still be running"}}))
-		wantRefusal(b.Sim, "waive u", owed.StillOpen)
+		wantRefusal(b.Sim, "waive u", workfact.StillOpen)
 		operate(b.Sim, id, "", futago.JobVerbStop)
 		wantSaid(b.Sim, "job-failed", "was asked to stop, and its outcome is unknown", "it ran on n1 (it may still be running)")
 		mustPaste(b.Sim, "waive u")
@@ -193,7 +193,7 @@ func TestSimAsIsLoadsNoUnrecordedSuccessor(t *testing.T) {
 			b.deliver("r.csv")
 			monday := b.play("load " + node)
 			finish := b.upload("r.csv")
-			wantRefusal(b.Sim, "retry "+monday, owed.FileGone)
+			wantRefusal(b.Sim, "retry "+monday, workfact.FileGone)
 			b.wantStop(mustPaste(b.Sim, "retry "+monday+" --as-is").Session, "has been replaced")
 			finish()
 			b.wantStart(openSession(b.Sim, "u"))

@@ -34,7 +34,7 @@ type Runner struct {
 	// Agents is asked to check the quiet agents of running jobs.
 	Agents monitoring.Agents
 	// Agentless returns a test for the nodes whose commands the leader runs itself.
-	Agentless func(context.Context, task.Env, *repository.Index) func(futago.FacilityID) bool
+	Agentless func(context.Context, task.Env, *node.Index) func(futago.FacilityID) bool
 	// Conclude ends what a lost history has left of a piece of work that is over.
 	Conclude func(ctx context.Context, replica *task.Replica, work string) error
 	// Survives reports whether a process of a session still runs, although the log has given it up.

@@ -270,7 +270,7 @@ func (r *round) readEvents(ctx context.Context) error {
 			return false, nil
 		case topic == "jobs":
 			return r.jobEvent(ctx, e)
-		case topic == triggers.Topic:
+		case topic == trigger.Topic:
 			return true, r.triggerEvent(ctx, e)
 		}
 		return true, nil

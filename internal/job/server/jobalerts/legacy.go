@@ -134,7 +134,7 @@ func (r *round) convertLegacy(ctx context.Context) error {
 		}
 		if s.Work == "" && r.where(func(x *work.Record) bool { return holds(x, s) }) == nil {
 			unit, _, _ := strings.Cut(s.Key, "/")
-			r.alerts.Retire(s, owed.Unproven.New(unit))
+			r.alerts.Retire(s, workfact.Unproven.New(unit))
 		}
 	}
 	for _, x := range r.where(func(x *work.Record) bool { return x.Alerts.Shared && x.Alerts.Priority != "" }) {

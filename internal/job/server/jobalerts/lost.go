@@ -82,7 +82,7 @@ func (r *round) reportUnknown(ctx context.Context) error {
 	list := r.where(func(x *work.Record) bool { return x.Unfinished() && x.Doubted() })
 	if len(list) == 0 {
 		r.doubts.unknownSince = time.Time{}
-		r.alerts.Recover(subject, owed.NoneUnknown.New())
+		r.alerts.Recover(subject, workfact.NoneUnknown.New())
 		return nil
 	}
 	r.doubts.unknownSince = cmp.Or(r.doubts.unknownSince, time.Now())
@@ -98,7 +98,7 @@ func (r *round) reportUnknown(ctx context.Context) error {
 		units = union(units, []futago.JobID{x.Unit})
 	}
 	since := losses.Latest().From.UTC().Format(time.RFC3339)
-	signal := alert.System(jobUnknown, "", alert.Critical, owed.AllUnknown.New(since, len(list), work.Names(units)))
+	signal := alert.System(jobUnknown, "", alert.Critical, workfact.AllUnknown.New(since, len(list), work.Names(units)))
 	signal.Affects.Units = units
 	r.alerts.Update(signal)
 	return nil

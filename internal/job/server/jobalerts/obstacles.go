@@ -149,7 +149,7 @@ func (f *finder) inRuns(s *session, j *job) {
 	if unreached != nil {
 		f.add(s, j, "unreached", jobfact.HostAwaited.New(s.title(j), work.Names(unreached), s.id, j.Job), unreached)
 	} else if unchecked {
-		f.add(s, j, "unreached", jobfact.Because.New(s.title(j), owed.FileUnchecked.New(file.Work, file.Node)), []futago.FacilityID{file.Node})
+		f.add(s, j, "unreached", jobfact.Because.New(s.title(j), workfact.FileUnchecked.New(file.Work, file.Node)), []futago.FacilityID{file.Node})
 	}
 }
 

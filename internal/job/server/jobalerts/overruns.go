@@ -135,7 +135,7 @@ func (r *round) readStalledFiles(ctx context.Context) error {
 	for _, t := range enabled {
 		late := cmp.Or(t.Late, futago.DefaultFileLate).D()
 		if slices.ContainsFunc(waiting, func(x work.Record) bool { return x.Cause.By == t.Name && r.Env.Now().Sub(x.Since) > late }) {
-			r.jobs.stalledFiles[t.Start.Unit] = owed.FilesStalled.New(t.Name, late)
+			r.jobs.stalledFiles[t.Start.Unit] = workfact.FilesStalled.New(t.Name, late)
 		}
 	}
 	return err

@@ -226,7 +226,7 @@ func TestSimRenamedJobIsNotRepeatedUnasked(t *testing.T) {
 		failed := runDue(s, "u", "b n1")
 		setUnit(s, strings.ReplaceAll(unit, "old", "new"))
 		_, err := tryContinue(s, failed, work.WorkOperation{Current: true})
-		if !fact.Is(fact.Of(err), owed.Renamed) {
+		if !fact.Is(fact.Of(err), workfact.Renamed) {
 			s.Fatalf("got %v, want a refusal", err)
 		}
 		id, err := tryContinue(s, failed, work.WorkOperation{Current: true, Unknown: true})

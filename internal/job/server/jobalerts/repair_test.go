@@ -206,7 +206,7 @@ func TestSimRetryUsesTheUnitAsItIsNow(t *testing.T) {
 		s.Must(err)
 		wantText(s, out.Note+" "+run.Batch.Order.Command, "as it is now new")
 		setUnit(s, fmt.Sprintf(inner, "newer"))
-		wantRefusal(s, "retry k", owed.OpenWithFormerUnit)
+		wantRefusal(s, "retry k", workfact.OpenWithFormerUnit)
 	})
 }
 
@@ -227,7 +227,7 @@ func TestSimAdviceAcceptsAStoppedJob(t *testing.T) {
 				id := startSession(s, "u")
 				endRun(s, id, futago.RunExited, func() { operate(s, id, stopped, futago.JobVerbStop) })
 				wantSaid(s, "job-failed", "futago job accept "+id+" a,")
-				wantRefusal(s, "retry u", owed.Undecided)
+				wantRefusal(s, "retry u", workfact.Undecided)
 				wantRuns(s, mustPaste(s, "accept "+id+" a").Session, "b n1")
 				wantNotices(s, ops, "job-failed", "critical removed")
 			})
@@ -240,7 +240,7 @@ func TestSimUnknownOutcomeInAnOpenSession(t *testing.T) {
 		setUnit(s, "{id: u, jobs: [{id: a, on: web1, run: {command: x}}, {id: b, when: {job: a}, on: web1, run: {command: x}}]}")
 		id := startSession(s, "u")
 		endRun(s, id, futago.RunIndeterminate)
-		wantRefusal(s, "retry u", owed.Undecided)
+		wantRefusal(s, "retry u", workfact.Undecided)
 		return id
 	}
 	rerun := func(s *tasktest.Sim) {
@@ -250,8 +250,8 @@ func TestSimUnknownOutcomeInAnOpenSession(t *testing.T) {
 		if futago.CodeOf(err) != futago.CodeConflict {
 			s.Errorf("a second start gives %v", err)
 		}
-		wantRefusal(s, "accept u a", owed.NoneOpen)
-		wantRefusal(s, "accept "+id+" a", owed.StillOpen)
+		wantRefusal(s, "accept u a", workfact.NoneOpen)
+		wantRefusal(s, "accept "+id+" a", workfact.StillOpen)
 		wantRuns(s, id, "a web1, b web1")
 	}
 	t.Run("version 5", func(t *testing.T) { tasktest.RunStoredFrom(t, replicatest.StoredV5, rerun) })

@@ -23,7 +23,7 @@ func (r *round) noteReplaced(ctx context.Context) error {
 			continue
 		}
 		err = r.update(ctx, x, nil, func() error {
-			x.Obstacle = owed.Replaced.New()
+			x.Obstacle = workfact.Replaced.New()
 			return nil
 		})
 		if err != nil {

@@ -195,6 +195,6 @@ func (r *round) endResult(x *work.Record, job futago.JobID, p alert.Priority, wh
 // retireResults closes the job-result alerts of work that is waived.
 func (r *round) retireResults(x *work.Record) {
 	for _, job := range slices.Sorted(maps.Keys(x.Alerts.Results)) {
-		r.endResult(x, job, alert.Removed, cmp.Or(x.Waivers(), owed.Waived.New()), x.Latest)
+		r.endResult(x, job, alert.Removed, cmp.Or(x.Waivers(), workfact.Waived.New()), x.Latest)
 	}
 }

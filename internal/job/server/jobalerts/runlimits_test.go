@@ -86,13 +86,13 @@ func TestSimRollingJobContinuesWithoutItsFailedNode(t *testing.T) {
 	for name, repair := range map[string]func(*tasktest.Sim) string{
 		"accepted": func(s *tasktest.Sim) string { return mustPaste(s, "accept u patch").Session },
 		"unmanaged": func(s *tasktest.Sim) string {
-			s.Edit(func(e *repository.Edit) error {
+			s.Edit(func(e *node.Edit) error {
 				return e.PutNode(futago.Node{ID: "n2", Platform: futago.PlatformLinux, Unmanaged: true})
 			})
 			return mustPaste(s, "retry u").Session
 		},
 		"out of the scope": func(s *tasktest.Sim) string {
-			s.Edit(func(e *repository.Edit) error {
+			s.Edit(func(e *node.Edit) error {
 				return e.PutScope(futago.Scope{ID: "APP", Nodes: []futago.FacilityID{"n1", "n3"}})
 			})
 			return mustPaste(s, "retry u").Session

@@ -261,7 +261,7 @@ func withOwedNodes(said *futago.Fact, nodes []futago.FacilityID) *futago.Fact {
 	if len(nodes) == 0 {
 		return said
 	}
-	return fact.All(said, owed.OnNodes.New(work.Names(nodes)))
+	return fact.All(said, workfact.OnNodes.New(work.Names(nodes)))
 }
 
 func (j *job) denied() bool {

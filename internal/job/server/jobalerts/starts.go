@@ -60,12 +60,12 @@ func (r *round) joinStart(x *work.Record) (news bool) {
 func (g *group) startSignal() alert.Signal {
 	x := g.speaker
 	due := x.Due.Format("2006-01-02 15:04 MST")
-	missed, rest := owed.Missed.New(x.Unit, due, x.Obstacle), x.Rest(g.count, g.since, g.lacksFile, "")
+	missed, rest := workfact.Missed.New(x.Unit, due, x.Obstacle), x.Rest(g.count, g.since, g.lacksFile, "")
 	switch {
 	case x.LostFiles():
-		missed, rest = owed.Failed.New(x.Unit), owed.LostFiles.New(x.Cause.By, x.ID)
+		missed, rest = workfact.Failed.New(x.Unit), workfact.LostFiles.New(x.Cause.By, x.ID)
 	case x.Start == work.Unknown, x.Doubted():
-		missed = owed.Restored.New(x.Unit, due)
+		missed = workfact.Restored.New(x.Unit, due)
 	}
 	room := alert.MaxText - len("; "+fact.Text(rest))
 	return signalOf(x, startSubject(x), alert.Critical, fact.All(fit(missed, max(room, 0)), rest), "")

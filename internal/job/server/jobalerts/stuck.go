@@ -162,7 +162,7 @@ func (r *round) endBlockage(ctx context.Context, b blockage) error {
 	}
 	s = cmp.Or(s, &session{})
 	j := s.job(b.Job)
-	priority, said := alert.Removed, owed.NotDecided.New()
+	priority, said := alert.Removed, workfact.NotDecided.New()
 	switch {
 	case j == nil:
 	case b.Name == jobLate && j.succeeded():

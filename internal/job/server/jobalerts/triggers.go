@@ -51,7 +51,7 @@ const classMiss record.Class[miss] = "missed trigger start"
 // watchedTrigger is an enabled trigger.
 type watchedTrigger struct {
 	futago.Trigger
-	compiled  *triggers.Trigger
+	compiled  *trigger.Trigger
 	invalid   error
 	calendars []futago.Calendar // all of them
 }
@@ -70,7 +70,7 @@ func watchTriggers() *task.View[[]watchedTrigger] {
 			if t.Disabled {
 				continue
 			}
-			compiled, err := triggers.New(t, times.Compiled)
+			compiled, err := trigger.New(t, times.Compiled)
 			if err == nil {
 				err = checkNodes(&t, nodes)
 			}
@@ -80,7 +80,7 @@ func watchTriggers() *task.View[[]watchedTrigger] {
 	}, task.Triggers, task.Nodes, calendars)
 }
 
-func checkNodes(t *futago.Trigger, nodes *repository.Index) (err error) {
+func checkNodes(t *futago.Trigger, nodes *node.Index) (err error) {
 	switch {
 	case t.Event != nil && t.Event.From != nil:
 		_, err = nodes.Origins(t.Event.From...)
@@ -93,7 +93,7 @@ func checkNodes(t *futago.Trigger, nodes *repository.Index) (err error) {
 // triggerEvent raises the missed starts that have no record. The trigger's state may not show them any more.
 func (r *round) triggerEvent(ctx context.Context, e *futago.Event) error {
 	report := triggerReport(&e.Trap)
-	if !fact.Is(report, owed.Unrecorded) && !predatesRecords(&e.Trap) {
+	if !fact.Is(report, workfact.Unrecorded) && !predatesRecords(&e.Trap) {
 		return nil
 	}
 	name := fact.Arg(report, "trigger")
@@ -187,7 +187,7 @@ func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futag
 	switch {
 	case err != nil || !s.Start.StartedAt.After(m.At):
 	case !m.OnlyBlocked: // what it missed has no record that could show a make-up run
-		r.closeMiss(m, alert.Removed, owed.NotMadeUp.New(t.Name))
+		r.closeMiss(m, alert.Removed, workfact.NotMadeUp.New(t.Name))
 	default:
 		r.closeMiss(m, alert.OK, jobfact.TriggerStarted.New(t.Name, state.Session, s.Start.Unit.ID))
 	}

@@ -149,11 +149,11 @@ func (l Ledger) waitingArrivals(ctx context.Context, stored func() ([]futago.Tri
 		w.Jobs = []work.JobRecord{}
 		switch {
 		case n < 0:
-			w.Obstacle = owed.WasRemoved.New(r.Cause.By)
+			w.Obstacle = workfact.WasRemoved.New(r.Cause.By)
 		case triggers[n].Disabled:
-			w.Obstacle = owed.WasDisabled.New(r.Cause.By)
+			w.Obstacle = workfact.WasDisabled.New(r.Cause.By)
 		default:
-			w.State, w.Obstacle = "waiting", owed.WaitsForTrigger.New(r.Cause.By)
+			w.State, w.Obstacle = "waiting", workfact.WaitsForTrigger.New(r.Cause.By)
 		}
 		list = append(list, w)
 	}

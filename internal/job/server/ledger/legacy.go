@@ -50,7 +50,7 @@ func (l Ledger) waitingFiles(ctx context.Context) (list []work.UnfinishedWork, _
 			list = append(list, work.UnfinishedWork{
 				Unit: t.Start.Unit, Day: b.Since.Format(time.DateOnly), Due: b.Since, State: "waiting", Jobs: []work.JobRecord{},
 				Cause: futago.JobTrigger{Kind: "file", By: t.Name}, Inputs: map[string]string{"trigger.path": b.Path},
-				Obstacle: owed.FilesWait.New(b.Facility, b.Why),
+				Obstacle: workfact.FilesWait.New(b.Facility, b.Why),
 			})
 		}
 	}

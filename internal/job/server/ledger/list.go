@@ -34,16 +34,16 @@ func (l Ledger) List(ctx context.Context, unit futago.JobID) (list []work.Unfini
 		}
 		switch {
 		case file.state == FileReplaced:
-			w.Obstacle = owed.Replaced.New()
+			w.Obstacle = workfact.Replaced.New()
 		case file.state == FileChanged:
-			w.Obstacle = owed.Changed.New()
+			w.Obstacle = workfact.Changed.New()
 		case e.LostFiles():
-			w.Obstacle = owed.LostFiles.New(e.Cause.By, e.ID)
+			w.Obstacle = workfact.LostFiles.New(e.Cause.By, e.ID)
 		case e.Doubted():
 			w.Obstacle = e.InDoubt()
 		}
 		if w.Obstacle == nil && file.state == FileGone {
-			w.Obstacle = owed.Gone.New("")
+			w.Obstacle = workfact.Gone.New("")
 		}
 		if w.Obstacle == nil && e.IsArrival() && e.First == "" {
 			w.Obstacle = e.Obstacle

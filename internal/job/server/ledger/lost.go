@@ -166,7 +166,7 @@ func (l Ledger) accountsOfHosts(id futago.FacilityID) (names []string) {
 
 // MayHaveServed reports whether an agent serves a node whenever its host has the node's address.
 // The leader of a restored cluster does not know which hosts have had a floating address.
-func MayHaveServed(nodes *repository.Index, agent *futago.Agent, id futago.FacilityID) bool {
+func MayHaveServed(nodes *node.Index, agent *futago.Agent, id futago.FacilityID) bool {
 	if len(agent.Facilities) > 0 {
 		return slices.Contains(agent.Facilities, id)
 	}

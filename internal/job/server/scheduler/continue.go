@@ -50,7 +50,7 @@ func (s *Scheduler) nextAttempt(ctx context.Context, r Request, of *work.Record,
 	for _, v := range u.Variables {
 		value, given := of.Given[v.Name]
 		if v.Type == futago.JobTypeSecret && futago.Secret(value).Sealed() {
-			value = jobs.SealedText(futago.Secret(value))
+			value = engine.SealedText(futago.Secret(value))
 		}
 		if given && (v.Ask != "" || v.Job != "") {
 			start.Variables[v.Name] = value
@@ -83,7 +83,7 @@ func refuseWaived(e *ledger.Entry, plan work.Plan) error {
 }
 
 func needsWaived(e *ledger.Entry, jobs ...futago.JobID) error {
-	return owed.NeedsWaived.Error(futago.CodeConflict, e.ID, work.Arguments(jobs))
+	return workfact.NeedsWaived.Error(futago.CodeConflict, e.ID, work.Arguments(jobs))
 }
 
 // continueNested makes the session of a job continue its unit's work, if the job's own session continues.
@@ -102,7 +102,7 @@ func continueNested(ctx context.Context, l ledger.Ledger, js *futago.JobSession)
 	}
 	plan := e.Continue(js, members(l.Replica))
 	if plan.Unknown != nil {
-		return owed.Undecided.Error(futago.CodeInvalid, work.Names(plan.Unknown), e.Unit, e.ID)
+		return workfact.Undecided.Error(futago.CodeInvalid, work.Names(plan.Unknown), e.Unit, e.ID)
 	}
 	return nil
 }
@@ -111,7 +111,7 @@ func continueNested(ctx context.Context, l ledger.Ledger, js *futago.JobSession)
 func refuseOpen(e *ledger.Entry, except string) error {
 	for _, id := range e.Open {
 		if id != except {
-			return owed.StillOpen.Error(futago.CodeConflict, id)
+			return workfact.StillOpen.Error(futago.CodeConflict, id)
 		}
 	}
 	for _, job := range slices.Sorted(maps.Keys(e.Nested)) {
@@ -126,7 +126,7 @@ func refuseOpen(e *ledger.Entry, except string) error {
 // refuseUnknown refuses to decide about a job that may have done its work, also in nested work.
 func refuseUnknown(e *ledger.Entry, plan work.Plan) error {
 	if plan.Unknown != nil {
-		return owed.Undecided.Error(futago.CodeConflict, work.Names(plan.Unknown), e.Unit, e.ID)
+		return workfact.Undecided.Error(futago.CodeConflict, work.Names(plan.Unknown), e.Unit, e.ID)
 	}
 	for _, job := range plan.Runs {
 		nested := e.Nested[job]

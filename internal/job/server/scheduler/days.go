@@ -55,7 +55,7 @@ func ManualStarts(ctx context.Context, replica *task.Replica, req batch.Business
 }
 
 // schedulesOf returns the schedules that start the requested job. Disabled ones count if there is no other.
-func schedulesOf(ctx context.Context, replica *task.Replica, u *futago.JobUnit, req batch.BusinessDays) (list []*triggers.Trigger, _ error) {
+func schedulesOf(ctx context.Context, replica *task.Replica, u *futago.JobUnit, req batch.BusinessDays) (list []*trigger.Trigger, _ error) {
 	all, errTriggers := replica.Store.Triggers(ctx)
 	definitions, errCalendars := replica.Store.Calendars(ctx)
 	calendars, err := calendar.Compile(definitions)
@@ -75,7 +75,7 @@ func schedulesOf(ctx context.Context, replica *task.Replica, u *futago.JobUnit, 
 			continue
 		}
 		t.Disabled = false
-		x, err := triggers.New(t, calendars)
+		x, err := trigger.New(t, calendars)
 		if err != nil {
 			return nil, fmt.Errorf("trigger %s: %w", t.Name, err)
 		}
@@ -89,7 +89,7 @@ type makeUp struct {
 	req       batch.BusinessDays
 	unit      *futago.JobUnit
 	home      *time.Location
-	schedules []*triggers.Trigger
+	schedules []*trigger.Trigger
 	clock     time.Time // the requested time of day
 	usesDay   bool
 	units     []futago.JobUnit // all, once they are needed
@@ -101,7 +101,7 @@ func at(day, clock time.Time, in *time.Location) time.Time {
 
 // due returns a schedule's time on a day, and whether it is due then 0, 1 or more times.
 // The day is session.day if the jobs use that, and otherwise trigger.date.
-func (p *makeUp) due(x *triggers.Trigger, day time.Time) (due time.Time, count int) {
+func (p *makeUp) due(x *trigger.Trigger, day time.Time) (due time.Time, count int) {
 	own := x.Zone()
 	in := own
 	if p.usesDay {
@@ -124,7 +124,7 @@ func (p *makeUp) start(day time.Time) (Manual, error) {
 	if len(p.schedules) == 0 {
 		return p.startAt("manual", at(day, p.clock, p.home))
 	}
-	candidates := slices.DeleteFunc(slices.Clone(p.schedules), func(x *triggers.Trigger) bool {
+	candidates := slices.DeleteFunc(slices.Clone(p.schedules), func(x *trigger.Trigger) bool {
 		_, count := p.due(x, day)
 		return count == 0
 	})

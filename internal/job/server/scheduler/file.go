@@ -60,12 +60,12 @@ func readFile(ctx context.Context, l ledger.Ledger, of *work.Record, asIs bool) 
 func (f workFile) refuseOther() error {
 	switch {
 	case f.state == ledger.FileReplaced:
-		return owed.FileReplaced.Error(futago.CodeConflict, f.work)
+		return workfact.FileReplaced.Error(futago.CodeConflict, f.work)
 	case f.asIs:
 	case f.state == ledger.FileChanged:
-		return owed.FileChanged.Error(futago.CodeConflict, f.work)
+		return workfact.FileChanged.Error(futago.CodeConflict, f.work)
 	case f.overtaken:
-		return owed.FileOvertaken.Error(futago.CodeConflict, f.work)
+		return workfact.FileOvertaken.Error(futago.CodeConflict, f.work)
 	}
 	return nil
 }
@@ -96,18 +96,18 @@ func (x *repair) checkFile(ctx context.Context, plan repairPlan) (note *futago.F
 	f := x.file
 	switch {
 	case plan.doneWithFile != nil && f.asIs:
-		return owed.Replaced.New(), nil
+		return workfact.Replaced.New(), nil
 	case plan.doneWithFile != nil:
-		return nil, owed.ReplacedAfterUse.Error(futago.CodeConflict, f.work, work.Names(plan.doneWithFile))
+		return nil, workfact.ReplacedAfterUse.Error(futago.CodeConflict, f.work, work.Names(plan.doneWithFile))
 	}
 	partlyDone := len(plan.Kept)+len(plan.Accepted)+len(x.e.Nested) > 0 || x.e.Parent != ""
 	switch {
 	case f.state == ledger.FileGone && !partlyDone && !f.asIs:
-		return nil, owed.FileGone.Error(futago.CodeConflict, f.work)
+		return nil, workfact.FileGone.Error(futago.CodeConflict, f.work)
 	case f.state == ledger.FileGone:
-		note = owed.Gone.New(work.Names(plan.Kept))
+		note = workfact.Gone.New(work.Names(plan.Kept))
 	case f.mayHaveChanged() && len(plan.Kept) > 0:
-		note = owed.ChangeNotRead.New(work.Names(plan.Kept), x.e.ID)
+		note = workfact.ChangeNotRead.New(work.Names(plan.Kept), x.e.ID)
 	}
 	return note, cmp.Or(x.refuseOlderRead(ctx, plan), f.refuseOther())
 }
@@ -163,7 +163,7 @@ func (x *repair) refuseOlderRead(ctx context.Context, plan repairPlan) error {
 			})
 		}
 		if len(readers) > 0 {
-			return owed.OlderFileRead.Error(futago.CodeConflict, work.Names(readers), e.ID, work.Origin(&js, readers), failed.ID, next)
+			return workfact.OlderFileRead.Error(futago.CodeConflict, work.Names(readers), e.ID, work.Origin(&js, readers), failed.ID, next)
 		}
 	}
 	return nil

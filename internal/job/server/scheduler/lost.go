@@ -67,7 +67,7 @@ func refuseNewJobs(e *ledger.Entry, plan work.Plan) error {
 	if len(added) == 0 || !e.Doubted() {
 		return nil
 	}
-	return owed.NewInDoubt.Error(futago.CodeConflict, work.Names(added), e.ID, work.Arguments(added))
+	return workfact.NewInDoubt.Error(futago.CodeConflict, work.Names(added), e.ID, work.Arguments(added))
 }
 
 // refuseStartInDoubt refuses to start a job of a session that does not know what a lost history has run.
@@ -85,7 +85,7 @@ func refuseAfterLoss(e *ledger.Entry) error {
 	case e.Doubted():
 		return refuseDoubted(e)
 	case e.SpansLoss():
-		return owed.KnownToAgents.Error(futago.CodeConflict, e.ID)
+		return workfact.KnownToAgents.Error(futago.CodeConflict, e.ID)
 	}
 	return nil
 }

@@ -21,9 +21,9 @@ type Manual struct {
 	Cause     futago.JobTrigger
 	Day, Note string
 	LeftOut   bool
-	nested    string            // the session of the nested run that it makes up
-	schedule  *triggers.Trigger // whose run it makes up, if any
-	change    batch.Change      // of the cancelled run that it replaces
+	nested    string           // the session of the nested run that it makes up
+	schedule  *trigger.Trigger // whose run it makes up, if any
+	change    batch.Change     // of the cancelled run that it replaces
 }
 
 // Unscheduled returns a start without a business day. Jobs that need a due time get now.
@@ -51,7 +51,7 @@ func manual(u *futago.JobUnit, start futago.JobStart, values map[string]string) 
 			m.Variables[name] = value
 		case used[name] == 0 && values[short] == "":
 			return m, futago.Errorf(futago.CodeInvalid, "unit %q does not use %.80q", u.ID, name)
-		case jobs.Foreign(value) != value:
+		case engine.Foreign(value) != value:
 			return m, futago.Errorf(futago.CodeInvalid, "%s must be plain UTF-8 text of at most 4096 bytes", name)
 		default:
 			values[short] = value

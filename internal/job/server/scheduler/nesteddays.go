@@ -115,7 +115,7 @@ func (p *makeUp) refuseCallers(ctx context.Context, replica *task.Replica, day t
 			return err
 		}
 		due := at(day, p.clock, p.home)
-		selected := func(x *triggers.Trigger) bool {
+		selected := func(x *trigger.Trigger) bool {
 			return p.req.Time == "" || len(x.Plan(due, due.Add(time.Minute), 1)) > 0
 		}
 		// A unit's own schedule may be due at the same time.
@@ -157,4 +157,6 @@ func allSessions(ctx context.Context, replica *task.Replica, q futago.SessionQue
 	return slices.DeleteFunc(list, func(h futago.SessionHead) bool { return !keep(&h) }), err
 }
 
-func stillOpen(h *futago.SessionHead) error { return owed.StillOpen.Error(futago.CodeConflict, h.ID) }
+func stillOpen(h *futago.SessionHead) error {
+	return workfact.StillOpen.Error(futago.CodeConflict, h.ID)
+}

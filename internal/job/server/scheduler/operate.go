@@ -56,7 +56,7 @@ func approvalOf(s *batch.Session, named futago.JobID) (futago.JobID, error) {
 		}
 	}
 	if len(asking) > 1 {
-		return "", owed.WhichApproval.Error(futago.CodeConflict, s.Start.ID, work.Names(asking))
+		return "", workfact.WhichApproval.Error(futago.CodeConflict, s.Start.ID, work.Names(asking))
 	}
 	return cmp.Or(asking...), nil
 }
@@ -145,7 +145,7 @@ func isUndone(r *work.Record, s *batch.Session) bool {
 
 // isOvertaken reports whether a session was refused because it would run a job that is done or was given up.
 func isOvertaken(err error) bool {
-	return err != nil && fact.Is(fact.Of(err), owed.Overtaken, owed.NeedsWaived, owed.KnownToAgents)
+	return err != nil && fact.Is(fact.Of(err), workfact.Overtaken, workfact.NeedsWaived, workfact.KnownToAgents)
 }
 
 // asSettled returns a copy of a session in which some jobs count as ended normal.
@@ -190,7 +190,7 @@ func refuseOvertaken(ctx context.Context, l ledger.Ledger, s *batch.Session) err
 	case e.Job(job).GivenUp():
 		return needsWaived(e, job)
 	}
-	return owed.Overtaken.Error(futago.CodeConflict, job, by, s.Start.ID, e.ID)
+	return workfact.Overtaken.Error(futago.CodeConflict, job, by, s.Start.ID, e.ID)
 }
 
 // refuseWithin checks the nested work that a repair of a session would reach.
@@ -223,7 +223,7 @@ func refuseBegun(ctx context.Context, l ledger.Ledger, s *batch.Session, n work.
 	err = refuseOpen(e, "")
 	job, by := e.Progress()
 	if err == nil && job != "" {
-		err = owed.Overtaken.Error(futago.CodeConflict, job, by, s.Start.ID, s.Start.Work.ID)
+		err = workfact.Overtaken.Error(futago.CodeConflict, job, by, s.Start.ID, s.Start.Work.ID)
 	}
 	return err
 }

@@ -15,7 +15,7 @@ import (
 
 // refusePlanned keeps a run from being made up while its schedule will still start it. Otherwise
 // it takes over what operators have changed about that run.
-func (m *Manual) refusePlanned(ctx context.Context, db *store.Store, schedules []*triggers.Trigger, now time.Time, advice string) error {
+func (m *Manual) refusePlanned(ctx context.Context, db *store.Store, schedules []*trigger.Trigger, now time.Time, advice string) error {
 	states, err := db.TriggerStates(ctx)
 	if err != nil {
 		return err

@@ -94,7 +94,7 @@ func (x *repair) load(ctx context.Context, target string) (err error) {
 	}
 	for _, held := range x.e.Held {
 		if x.Survives != nil && x.Survives(held) {
-			return owed.StillRuns.Error(futago.CodeConflict, held)
+			return workfact.StillRuns.Error(futago.CodeConflict, held)
 		}
 	}
 	if x.latest, err = x.l.Session(ctx, x.e.Latest); err != nil {
@@ -161,7 +161,7 @@ func (x *repair) compareUnits(ctx context.Context, e *ledger.Entry) error {
 func (x *repair) decide(ctx context.Context) (plan repairPlan, _ command.Proposal, _ error) {
 	retries := x.op.Verb == work.VerbRetry
 	if retries && x.open && x.changed {
-		return plan, nil, owed.OpenWithFormerUnit.Error(futago.CodeConflict, x.e.Latest, x.e.Unit)
+		return plan, nil, workfact.OpenWithFormerUnit.Error(futago.CodeConflict, x.e.Latest, x.e.Unit)
 	}
 	unknown := undecided(x.latest)
 	if x.op.Unknown && x.open && unknown != nil && len(x.op.Variables) == 0 {
@@ -286,9 +286,9 @@ func (x *repair) prepareSession(ctx context.Context, plan *repairPlan) (futago.J
 	switch warned := e.Warned(); {
 	case err != nil || x.accepts() || !nothingToRun:
 	case warned != nil && x.op.Verb == work.VerbRetry:
-		err = owed.OnlyWarned.Error(futago.CodeConflict, e.ID, work.Arguments(warned), warned[0])
+		err = workfact.OnlyWarned.Error(futago.CodeConflict, e.ID, work.Arguments(warned), warned[0])
 	default:
-		err = owed.NothingLeft.Error(futago.CodeConflict, e.ID, e.Last().Session)
+		err = workfact.NothingLeft.Error(futago.CodeConflict, e.ID, e.Last().Session)
 	}
 	return js, err
 }
@@ -299,7 +299,7 @@ func (x *repair) markJobs(js *futago.JobSession) error {
 	if x.op.From != "" {
 		def := batch.Find(top, x.op.From)
 		if def == nil {
-			return owed.NoSuchJob.Error(futago.CodeNotFound, e.ID, x.op.From)
+			return workfact.NoSuchJob.Error(futago.CodeNotFound, e.ID, x.op.From)
 		}
 		e.OweFrom(&js.Unit, def)
 	}
@@ -310,18 +310,18 @@ func (x *repair) markJobs(js *futago.JobSession) error {
 	if len(named) == 0 {
 		named = e.Troubles()
 		if len(named) != 1 {
-			return owed.WhichJob.Error(futago.CodeConflict, e.ID, work.Names(named))
+			return workfact.WhichJob.Error(futago.CodeConflict, e.ID, work.Names(named))
 		}
 	}
 	var accepted []futago.JobID
 	for _, id := range named {
 		def := batch.Find(top, id)
 		if def == nil || id == "" {
-			return owed.NoSuchJob.Error(futago.CodeNotFound, e.ID, id)
+			return workfact.NoSuchJob.Error(futago.CodeNotFound, e.ID, id)
 		}
 		left := slices.DeleteFunc(work.Leaves(def), func(leaf futago.JobID) bool { return !e.Acceptable(leaf) })
 		if len(left) == 0 {
-			return owed.NotLeft.Error(futago.CodeConflict, e.ID, id)
+			return workfact.NotLeft.Error(futago.CodeConflict, e.ID, id)
 		}
 		accepted = append(accepted, left...)
 	}
@@ -377,32 +377,32 @@ func (x *repair) endSuffices(plan work.Plan) bool {
 // describe says what a repair runs and keeps, and what the operator may not expect.
 func (x *repair) describe(ctx context.Context, plan repairPlan, starts bool) (*futago.Fact, error) {
 	e, runs, kept := x.e, work.Names(plan.Runs), work.Names(plan.Kept)
-	notes := []*futago.Fact{owed.Retries.New(e.ID, e.Day, runs, kept)}
+	notes := []*futago.Fact{workfact.Retries.New(e.ID, e.Day, runs, kept)}
 	switch x.op.Verb {
 	case work.VerbAccept:
-		notes[0] = owed.Accepts.New(work.Names(plan.Accepted), e.ID, e.Day, runs, kept)
+		notes[0] = workfact.Accepts.New(work.Names(plan.Accepted), e.ID, e.Day, runs, kept)
 	case work.VerbContinue:
 		notes[0] = continues(e.Record, plan.Plan)
 	}
 	if e.Waiver != nil && !e.Superseded() {
-		notes = append(notes, owed.WasWaived.New(e.Waiver.By, e.Waiver.Comment))
+		notes = append(notes, workfact.WasWaived.New(e.Waiver.By, e.Waiver.Comment))
 	}
 	switch {
 	case plan.Left == nil:
 	case slices.ContainsFunc(plan.Left, func(id futago.JobID) bool { return e.Job(id).State == work.Unknown }):
-		notes = append(notes, owed.StaysUnknown.New(work.Names(plan.Left)))
+		notes = append(notes, workfact.StaysUnknown.New(work.Names(plan.Left)))
 	default:
-		notes = append(notes, owed.StaysOwed.New(work.Names(plan.Left)))
+		notes = append(notes, workfact.StaysOwed.New(work.Names(plan.Left)))
 	}
 	if plan.GivenUp != nil {
-		notes = append(notes, owed.NestedWaived.New(work.Names(plan.GivenUp)))
+		notes = append(notes, workfact.NestedWaived.New(work.Names(plan.GivenUp)))
 	}
 	notes = append(notes, redoes(plan.Plan), plan.marks, plan.corrections)
 	switch {
 	case x.changed && plan.current:
-		notes = append(notes, owed.NewUnit.New(e.Unit))
+		notes = append(notes, workfact.NewUnit.New(e.Unit))
 	case x.changed:
-		notes = append(notes, owed.FormerUnit.New(e.Unit))
+		notes = append(notes, workfact.FormerUnit.New(e.Unit))
 	}
 	var err error
 	if !x.op.Again && x.op.From == "" {
@@ -411,7 +411,7 @@ func (x *repair) describe(ctx context.Context, plan repairPlan, starts bool) (*f
 		notes = append(notes, more...)
 	}
 	if e.Parent != "" && starts {
-		notes = append(notes, owed.Nested.New(e.Parent))
+		notes = append(notes, workfact.Nested.New(e.Parent))
 	}
 	return fact.All(notes...), err
 }
@@ -419,7 +419,7 @@ func (x *repair) describe(ctx context.Context, plan repairPlan, starts bool) (*f
 func redoes(plan work.Plan) *futago.Fact {
 	var notes []*futago.Fact
 	for _, pair := range plan.Undone {
-		notes = append(notes, owed.Redoes.New(pair.Cleanup, pair.Undoes))
+		notes = append(notes, workfact.Redoes.New(pair.Cleanup, pair.Undoes))
 	}
 	return fact.All(notes...)
 }

@@ -17,10 +17,10 @@ import (
 func refuseUnsafe(ctx context.Context, l ledger.Ledger, e *ledger.Entry, op work.WorkOperation) error {
 	switch {
 	case e.LostFiles():
-		return owed.LostFiles.Error(futago.CodeConflict, e.Cause.By, e.ID)
+		return workfact.LostFiles.Error(futago.CodeConflict, e.Cause.By, e.ID)
 	case op.Again:
 	case e.Superseded() && len(e.Open) == 0:
-		return owed.Outdated.Error(futago.CodeConflict, e.ID, e.Waiver.Session)
+		return workfact.Outdated.Error(futago.CodeConflict, e.ID, e.Waiver.Session)
 	case e.Doubted() && !op.Unknown && op.Verb != work.VerbAccept:
 		return refuseDoubted(e)
 	}
@@ -29,9 +29,9 @@ func refuseUnsafe(ctx context.Context, l ledger.Ledger, e *ledger.Entry, op work
 
 func refuseDoubted(e *ledger.Entry) error {
 	if failed := e.FailedBeforeDoubt(); failed != nil {
-		return owed.DoubtedAfter.Error(futago.CodeConflict, e.ID, work.Names(failed))
+		return workfact.DoubtedAfter.Error(futago.CodeConflict, e.ID, work.Names(failed))
 	}
-	return owed.Doubted.Error(futago.CodeConflict, e.ID, e.Whole())
+	return workfact.Doubted.Error(futago.CodeConflict, e.ID, e.Whole())
 }
 
 // refuseRenamed refuses a plan that may repeat a job under its new name.
@@ -40,7 +40,7 @@ func refuseRenamed(e *ledger.Entry, js *futago.JobSession, plan work.Plan) error
 	if gone == nil {
 		return nil
 	}
-	return owed.Renamed.Error(futago.CodeConflict, work.Names(added), work.Names(gone), e.ID)
+	return workfact.Renamed.Error(futago.CodeConflict, work.Names(added), work.Names(gone), e.ID)
 }
 
 // finishedWhole reports whether work has nothing left, and has had a session of its whole unit or
@@ -69,7 +69,7 @@ func refuseOverlap(ctx context.Context, l ledger.Ledger, e *ledger.Entry) error 
 	}
 	other, err := l.Running(ctx, &t, e.Latest)
 	if other != "" {
-		return owed.Alone.Error(futago.CodeConflict, t.Name, other)
+		return workfact.Alone.Error(futago.CodeConflict, t.Name, other)
 	}
 	return err
 }
@@ -77,7 +77,7 @@ func refuseOverlap(ctx context.Context, l ledger.Ledger, e *ledger.Entry) error 
 // refuseResume is [refuseUnsafe] for a session. One that takes turns waits by itself.
 func refuseResume(ctx context.Context, l ledger.Ledger, e *ledger.Entry, s *batch.Session) error {
 	err := refuseUnsafe(ctx, l, e, work.WorkOperation{})
-	if err != nil && s.Start.Alone && fact.Is(fact.Of(err), owed.Alone) {
+	if err != nil && s.Start.Alone && fact.Is(fact.Of(err), workfact.Alone) {
 		return nil
 	}
 	return err
@@ -134,14 +134,14 @@ func (p pastRun) note(req *batch.BusinessDays, day *batch.StartedDay) (runs bool
 	case p == pastRun{}:
 		return true
 	case p.unknown && req.Missing:
-		day.Note = fact.Text(owed.LeftUnknown.New())
+		day.Note = fact.Text(workfact.LeftUnknown.New())
 	case p.unknown:
-		day.Note += "; " + fact.Text(owed.NotKnown.New())
+		day.Note += "; " + fact.Text(workfact.NotKnown.New())
 	case req.Missing:
-		day.Note = fact.Text(owed.LeftOut.New())
+		day.Note = fact.Text(workfact.LeftOut.New())
 	default:
 		day.Repeats = true
-		day.Note += "; " + fact.Text(owed.Repeats.New(req.Unit, p.doneIn))
+		day.Note += "; " + fact.Text(workfact.Repeats.New(req.Unit, p.doneIn))
 	}
 	return !req.Missing
 }

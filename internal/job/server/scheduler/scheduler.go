@@ -73,7 +73,7 @@ func (s *Scheduler) advance(ctx context.Context, replica *task.Replica) error {
 }
 
 // start starts a session that a job requested. An invalid request fails that job.
-func (s *Scheduler) start(ctx context.Context, replica *task.Replica, o jobs.Order) error {
+func (s *Scheduler) start(ctx context.Context, replica *task.Replica, o engine.Order) error {
 	due, err := checkNesting(ctx, replica, o)
 	var js futago.JobSession
 	if err == nil {
@@ -130,7 +130,7 @@ func (s *Scheduler) StartOnce(ctx context.Context, key string, start futago.JobS
 
 // checkNesting rejects a session that is its own ancestor or is nested too deeply. It returns
 // the time at which the parent session was due.
-func checkNesting(ctx context.Context, replica *task.Replica, o jobs.Order) (due time.Time, err error) {
+func checkNesting(ctx context.Context, replica *task.Replica, o engine.Order) (due time.Time, err error) {
 	run := o.Name
 	for depth := range futago.MaxJobDepth {
 		id, _, _ := strings.Cut(run, "~")
@@ -193,7 +193,7 @@ func (s *Scheduler) prepare(ctx context.Context, replica *task.Replica, id comma
 	if err != nil {
 		return none, err
 	}
-	js, err := jobs.Prepare(futago.JobSession{
+	js, err := engine.Prepare(futago.JobSession{
 		ID: sessionID(id), Unit: u, Job: start.Job, Trigger: trigger, Given: given, StartedAt: s.env.Now(),
 	}, calendars)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 
 // CheckSize rejects a session that would exceed the limit on runs. The engine checks again
 // for each job, because targets can be variables and other sessions count too.
-func CheckSize(nodes *repository.Index, u *futago.JobUnit, part futago.JobID) error {
+func CheckSize(nodes *node.Index, u *futago.JobUnit, part futago.JobID) error {
 	if n := countRuns(nodes, &u.Job, part); n > limits.OpenJobRuns {
 		return futago.Errorf(futago.CodeInvalid, "a session of unit %q would have %d runs, and the limit is %d", u.ID, n, limits.OpenJobRuns).
 			WithAction("split the unit, or use smaller scopes")
@@ -29,7 +29,7 @@ func runLimit(memory int64, own int) int {
 }
 
 // countRuns counts the runs of the part of j with an ID, or of all of j for "".
-func countRuns(nodes *repository.Index, j *futago.Job, part futago.JobID) (n int) {
+func countRuns(nodes *node.Index, j *futago.Job, part futago.JobID) (n int) {
 	if part == "" || part == j.ID {
 		part, n = "", len(nodes.Nodes(futago.FacilityID(j.On)))
 	}

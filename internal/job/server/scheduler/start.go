@@ -170,10 +170,10 @@ func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start 
 	job, by := e.Within(func(id futago.JobID) bool { return runsJob(js, id) }).Progress()
 	switch {
 	case req.Missing && e.Waiver != nil && !e.Superseded():
-		day.Note = fact.Text(owed.LeftWaived.New(e.ID))
+		day.Note = fact.Text(workfact.LeftWaived.New(e.ID))
 		return false, nil
 	case req.Missing && (finished || len(plan.Runs)+len(plan.Unknown) == 0):
-		day.Note = fact.Text(owed.LeftOut.New())
+		day.Note = fact.Text(workfact.LeftOut.New())
 		return false, nil
 	case e.Doubted() && !req.Again:
 		return false, refuseDoubted(e)
@@ -185,7 +185,7 @@ func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start 
 		e.Repeat(js)
 		day.Repeats = job != ""
 		if day.Repeats {
-			notes = append(notes, owed.Repeats.New(job, by))
+			notes = append(notes, workfact.Repeats.New(job, by))
 		}
 	}
 	said := fact.All(notes...)
@@ -207,16 +207,16 @@ func marks(r *work.Record, js *futago.JobSession) *futago.Fact {
 	var notes []*futago.Fact
 	skipped, held := r.Mark(js)
 	if skipped != nil {
-		notes = append(notes, owed.Planned.New(work.Names(skipped)))
+		notes = append(notes, workfact.Planned.New(work.Names(skipped)))
 	}
 	if held != nil {
-		notes = append(notes, owed.Held.New(work.Names(held)))
+		notes = append(notes, workfact.Held.New(work.Names(held)))
 	}
 	return fact.All(notes...)
 }
 
 func continues(r *work.Record, plan work.Plan) *futago.Fact {
-	return owed.Continues.New(r.ID, work.Names(plan.Runs), work.Names(plan.Kept))
+	return workfact.Continues.New(r.ID, work.Names(plan.Runs), work.Names(plan.Kept))
 }
 
 // Missed returns the record of a start that a trigger did not make, or is not known to have made.

@@ -27,7 +27,7 @@ func Target(ctx context.Context, l ledger.Ledger, name string) (*ledger.Entry, e
 	}
 	_, err = l.Store.JobUnit(ctx, futago.JobID(name))
 	if futago.CodeOf(err) == futago.CodeNotFound {
-		return nil, owed.NotFound.Error(futago.CodeNotFound, name)
+		return nil, workfact.NotFound.Error(futago.CodeNotFound, name)
 	}
 	list, err := l.List(ctx, futago.JobID(name))
 	if err != nil {
@@ -35,7 +35,7 @@ func Target(ctx context.Context, l ledger.Ledger, name string) (*ledger.Entry, e
 	}
 	list = work.Repairable(list)
 	if len(list) > 1 {
-		return nil, owed.Choose.Error(futago.CodeConflict, name, len(list), work.Pieces(list))
+		return nil, workfact.Choose.Error(futago.CodeConflict, name, len(list), work.Pieces(list))
 	}
 	if len(list) == 1 {
 		e, err = l.Load(ctx, list[0].Unit, list[0].Day, list[0].ID)
@@ -56,7 +56,7 @@ func noneOpen(ctx context.Context, l ledger.Ledger, unit futago.JobID) error {
 	if len(page.Sessions) > 0 {
 		open = page.Sessions[0].ID
 	}
-	return owed.NoneOpen.Error(futago.CodeConflict, unit, open)
+	return workfact.NoneOpen.Error(futago.CodeConflict, unit, open)
 }
 
 // WaiverSequence orders the operators' waivers.
@@ -73,13 +73,13 @@ func (s *Scheduler) Waive(ctx context.Context, r Request, target, comment string
 		if err := refuseOpen(e, ""); err != nil {
 			return out, err
 		}
-		return out, owed.Finished.Error(futago.CodeConflict, e.ID)
+		return out, workfact.Finished.Error(futago.CodeConflict, e.ID)
 	}
-	said := fact.All(owed.Failed.New(e.Unit), e.Subject(), e.Listed(false).Left(), owed.Waived.New(r.User, comment))
+	said := fact.All(workfact.Failed.New(e.Unit), e.Subject(), e.Listed(false).Left(), workfact.Waived.New(r.User, comment))
 	b.Events = append(b.Events, record.Event{Topic: "work", Severity: futago.SeverityNotice, Message: fact.Text(said)})
 	out.Note = fact.Text(fact.All(e.Subject(), e.Listed(false).Left()))
 	if e.Parent != "" {
-		out.Note += "; " + fact.Text(owed.WaivedPart.New(e.Parent))
+		out.Note += "; " + fact.Text(workfact.WaivedPart.New(e.Parent))
 	}
 	at := s.env.Now().UTC()
 	last := e.Last().At

@@ -67,7 +67,7 @@ func corrections(js *futago.JobSession, plan work.Plan, corrected []string) *fut
 		users := slices.DeleteFunc(slices.Clone(plan.Kept), func(id futago.JobID) bool {
 			return !work.UsesVariable(batch.Find(&js.Unit.Job, id), func(used string) bool { return used == name })
 		})
-		notes = append(notes, owed.Corrected.New(name, work.Names(users)))
+		notes = append(notes, workfact.Corrected.New(name, work.Names(users)))
 	}
 	return fact.All(notes...)
 }
@@ -84,7 +84,7 @@ func (x *repair) setValues(js *futago.JobSession, corrected []string) error {
 			return futago.Errorf(futago.CodeInvalid, "unit %s has no variable %q, or it is a secret", js.Unit.ID, name)
 		}
 		v, value := &js.Unit.Variables[i], x.op.Variables[name]
-		if value != jobs.Foreign(value) {
+		if value != engine.Foreign(value) {
 			return futago.Errorf(futago.CodeInvalid, "the value of %s is not plain text of up to 4 KiB", name)
 		}
 		if err := v.Accepts(value); err != nil {

@@ -23,7 +23,7 @@ func Warnings(ctx context.Context, replica *task.Replica, js *futago.JobSession)
 	}
 	i := slices.IndexFunc(unfinished, func(e *ledger.Entry) bool { return e.Day < js.Day })
 	if i >= 0 {
-		list = append(list, owed.EarlierOwed.New(unfinished[i].Day, unfinished[i].ID))
+		list = append(list, workfact.EarlierOwed.New(unfinished[i].Day, unfinished[i].ID))
 	}
 	uncovered, err := uncoveredStart(ctx, replica, js)
 	if err != nil {
@@ -47,7 +47,7 @@ func uncoveredStart(ctx context.Context, replica *task.Replica, js *futago.JobSe
 	if i < 0 {
 		return nil, err
 	}
-	return []*futago.Fact{owed.AloneByHand.New(all[i].Name, js.Unit.ID)}, err
+	return []*futago.Fact{workfact.AloneByHand.New(all[i].Name, js.Unit.ID)}, err
 }
 
 // plannedToday names the schedules whose only run of a session's day is still to come.
@@ -76,7 +76,7 @@ func plannedToday(ctx context.Context, replica *task.Replica, js *futago.JobSess
 			}
 		}
 		if !run.Cancel && run.At.After(js.StartedAt) {
-			list = append(list, owed.AlsoPlanned.New(x.Name, js.Day, run.At.In(home).Format(dueLayout)))
+			list = append(list, workfact.AlsoPlanned.New(x.Name, js.Day, run.At.In(home).Format(dueLayout)))
 		}
 	}
 	return list, nil

@@ -195,10 +195,10 @@ func noteRival(rival *ledger.Entry, js *futago.JobSession, req *batch.BusinessDa
 		return strings.TrimSpace(r.Due.In(zone).Format("15:04 ") + r.Listed(false).InputText())
 	}
 	if req.Missing {
-		return owed.Ambiguous.Error(futago.CodeConflict, js.Day, rival.ID, describe(rival.Record), describe(work.New(js)))
+		return workfact.Ambiguous.Error(futago.CodeConflict, js.Day, rival.ID, describe(rival.Record), describe(work.New(js)))
 	}
 	job, _ := rival.Progress()
 	day.Repeats = job != ""
-	day.Note += "; " + fact.Text(owed.OtherRun.New(rival.ID, describe(rival.Record)))
+	day.Note += "; " + fact.Text(workfact.OtherRun.New(rival.ID, describe(rival.Record)))
 	return nil
 }

@@ -70,9 +70,9 @@ func (r *Runner) recordArrival(ctx context.Context, f foundFile) (err error) {
 	miss := work.Miss{Cause: futago.JobTrigger{Kind: "file", By: a.Name, Values: values}}
 	switch {
 	case f.replaced:
-		miss.Obstacle = owed.Replaced.New()
+		miss.Obstacle = workfact.Replaced.New()
 	case !a.Disabled && a.TooLate(f.Age.D()):
-		miss.Obstacle = owed.TooLate.New()
+		miss.Obstacle = workfact.TooLate.New()
 	}
 	start := futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(values)}
 	if f.doubted, err = r.mayBeTaken(ctx, &f); err != nil {
@@ -92,7 +92,7 @@ func (r *Runner) recordArrival(ctx context.Context, f foundFile) (err error) {
 		return err
 	}
 	defer func() { r.invalidateOn(err) }()
-	if err := r.commit(ctx, a, triggers.Step{State: a.state}, entry); err != nil || entry.Arrived == nil {
+	if err := r.commit(ctx, a, trigger.Step{State: a.state}, entry); err != nil || entry.Arrived == nil {
 		return err
 	}
 	r.queues[a.Name] = append(r.queues[a.Name], *x)
@@ -239,7 +239,7 @@ func (r *Runner) attach(ctx context.Context, a *activeTrigger, arrival string, j
 		return err
 	}
 	if closed != nil { // the session would succeed without loading the file
-		return owed.CalendarClosed.Error(futago.CodeInvalid, work.Names(closed))
+		return workfact.CalendarClosed.Error(futago.CodeInvalid, work.Names(closed))
 	}
 	js.Work.ID = arrival
 	if r.replica.Machine.Version() >= clusterversion.V7 {
@@ -265,13 +265,13 @@ func (r *Runner) judge(ctx context.Context, a *activeTrigger, x *work.Record) (m
 	case losses.Precedes(x.Unit, x.Since): // the lost history may have run it
 		x.Start = work.Unknown
 	case file == ledger.FileReplaced:
-		x.Obstacle = owed.Replaced.New()
+		x.Obstacle = workfact.Replaced.New()
 	case file == ledger.FileGone && x.OfFile():
-		x.Obstacle = owed.Gone.New("")
+		x.Obstacle = workfact.Gone.New("")
 	case a == nil || a.File == nil:
-		x.Obstacle = owed.WasRemoved.New(x.Cause.By)
+		x.Obstacle = workfact.WasRemoved.New(x.Cause.By)
 	case x.Since.Before(a.state.Seen): // which is when the trigger was last enabled
-		x.Obstacle = owed.WasDisabled.New(a.Name)
+		x.Obstacle = workfact.WasDisabled.New(a.Name)
 	default:
 		return false, cmp.Or(errFile, errLosses)
 	}

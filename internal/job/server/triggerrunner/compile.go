@@ -18,7 +18,7 @@ type compiledSet struct {
 // compiled is a stored trigger. It is either ready or invalid.
 type compiled struct {
 	futago.Trigger
-	ready *triggers.Trigger
+	ready *trigger.Trigger
 	err   error
 }
 
@@ -45,7 +45,7 @@ func watchTriggers() *task.View[*compiledSet] {
 			c, known := before[t.Name]
 			if !known || !reflect.DeepEqual(c.Trigger, t) {
 				c.Trigger = t
-				c.ready, c.err = triggers.New(t, set.calendars.Compiled)
+				c.ready, c.err = trigger.New(t, set.calendars.Compiled)
 			}
 			set.list = append(set.list, c)
 		}

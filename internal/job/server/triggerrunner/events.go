@@ -27,7 +27,7 @@ func (r *Runner) Backlog() uint64 { return r.backlog.Load() }
 // origins has the senders of each node or scope, which all triggers share.
 type origins map[futago.FacilityID]*futago.Origins
 
-func (known origins) of(nodes *repository.Index, ids []futago.FacilityID) (list []*futago.Origins, err error) {
+func (known origins) of(nodes *node.Index, ids []futago.FacilityID) (list []*futago.Origins, err error) {
 	list = []*futago.Origins{}
 	for _, id := range ids {
 		if known[id] == nil {
@@ -66,7 +66,7 @@ func (r *Runner) scanEvents(ctx context.Context) (more bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	skipped := map[*activeTrigger]triggers.Step{} // not committed yet: many events share a log entry
+	skipped := map[*activeTrigger]trigger.Step{} // not committed yet: many events share a log entry
 	for _, f := range found {
 		now, err := r.now(ctx, f.activeTrigger)
 		if err != nil {

@@ -43,9 +43,9 @@ func (r *Runner) noteWriter(ctx context.Context, w futago.FileWatch, writer *con
 	switch {
 	case a == nil:
 	case writer.Path == "":
-		return r.raise(ctx, a.Start.Unit, alert.System(fileOpen, key, alert.OK, owed.WriterGone.New(w.Facility)))
+		return r.raise(ctx, a.Start.Unit, alert.System(fileOpen, key, alert.OK, workfact.WriterGone.New(w.Facility)))
 	case !a.Disabled:
-		s := alert.System(fileOpen, key, alert.Warning, owed.StillWritten.New(jobs.Foreign(writer.Path), w.Facility, consumed.WriterGrace))
+		s := alert.System(fileOpen, key, alert.Warning, workfact.StillWritten.New(engine.Foreign(writer.Path), w.Facility, consumed.WriterGrace))
 		s.Expire = openLife
 		return r.raise(ctx, a.Start.Unit, s)
 	}
@@ -94,9 +94,9 @@ func (r *Runner) noteChanged(ctx context.Context, in *consumed.Report, b *record
 		if taken {
 			continue
 		}
-		said = owed.ChangedInPlace.New(jobs.Foreign(path), in.Watch.Facility, a.Name)
+		said = workfact.ChangedInPlace.New(engine.Foreign(path), in.Watch.Facility, a.Name)
 		if first { // the alert names only the last
-			b.Events = append(b.Events, record.Event{Topic: triggers.Topic, Severity: futago.SeverityWarning, Message: fact.Text(said)})
+			b.Events = append(b.Events, record.Event{Topic: trigger.Topic, Severity: futago.SeverityWarning, Message: fact.Text(said)})
 		}
 	}
 	return r.warnOfChange(ctx, a, a.Name, said)
@@ -150,7 +150,7 @@ func (r *Runner) reviewChanges(ctx context.Context, session string) error {
 	for _, name := range names {
 		changed, err := r.hasChangedFile(ctx, name)
 		if err == nil && !changed {
-			err = r.raise(ctx, s.Start.Unit.ID, alert.System(fileChanged, name, alert.OK, owed.ChangeTaken.New(name)))
+			err = r.raise(ctx, s.Start.Unit.ID, alert.System(fileChanged, name, alert.OK, workfact.ChangeTaken.New(name)))
 		}
 		if err != nil {
 			return err
@@ -191,10 +191,10 @@ func (r *Runner) warnOfOpenSession(ctx context.Context, a *activeTrigger, f *fou
 	}
 	complete := r.clock().Add(-f.Age.D() - cmp.Or(a.File.Settled, futago.DefaultFileSettled).D())
 	open, err := ledger.Sessions(ctx, r.replica, futago.SessionQuery{Unit: a.Start.Unit, From: complete})
-	path, own := jobs.Foreign(f.Path), work.ArrivalOf(x.Cause)
+	path, own := engine.Foreign(f.Path), work.ArrivalOf(x.Cause)
 	i := slices.IndexFunc(open, func(h futago.SessionHead) bool { return succeeds(own, work.ArrivalOf(h.Trigger)) })
 	if i < 0 || err != nil {
 		return err
 	}
-	return r.warnOfChange(ctx, a, a.Name+"/replaced", owed.ReplacedInUse.New(path, f.Facility, open[i].ID))
+	return r.warnOfChange(ctx, a, a.Name+"/replaced", workfact.ReplacedInUse.New(path, f.Facility, open[i].ID))
 }

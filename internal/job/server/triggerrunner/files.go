@@ -80,7 +80,7 @@ func (r *Runner) takeFile(ctx context.Context, in foundFile) error {
 type watches map[futago.FacilityID][]futago.FileWatch
 
 // updateWatches recomputes the file watches and notifies the affected agents.
-func (r *Runner) updateWatches(x *repository.Index) {
+func (r *Runner) updateWatches(x *node.Index) {
 	all, files := watches{}, maps.Clone(r.disabled)
 	for name, a := range r.active {
 		if a.File != nil {

@@ -20,7 +20,7 @@ func (r *Runner) recordsMisses() bool {
 
 // reportMisses completes an entry with a step's reports and the records of its missed starts.
 // Reports have facts only if each of those starts has a record or is reported to have none.
-func (r *Runner) reportMisses(ctx context.Context, e *command.StepTrigger, a *activeTrigger, step triggers.Step, state work.State) error {
+func (r *Runner) reportMisses(ctx context.Context, e *command.StepTrigger, a *activeTrigger, step trigger.Step, state work.State) error {
 	e.Reports, e.Facts, e.Missed = step.Reports, step.Facts, nil
 	if !r.recordsMisses() {
 		e.Facts = nil
@@ -30,7 +30,7 @@ func (r *Runner) reportMisses(ctx context.Context, e *command.StepTrigger, a *ac
 		start := futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(miss.Cause.Values)}
 		record, err := r.scheduler.Missed(ctx, r.replica, start, miss, state)
 		if futago.CodeOf(err) == futago.CodeNotFound { // its unit was removed
-			unrecorded := owed.Unrecorded.New(a.Name, fact.Of(err))
+			unrecorded := workfact.Unrecorded.New(a.Name, fact.Of(err))
 			e.Reports = append(e.Reports, fact.Text(unrecorded))
 			e.Facts = append(e.Facts, unrecorded)
 			return nil
@@ -54,7 +54,7 @@ func (r *Runner) noteRestore(ctx context.Context, a *activeTrigger) error {
 	if !restored || err != nil {
 		return err
 	}
-	step := a.Restored(a.state, known, triggers.Now{Time: r.clock()})
+	step := a.Restored(a.state, known, trigger.Now{Time: r.clock()})
 	e := &command.StepTrigger{State: step.State}
 	e.State.Step++
 	err = r.reportMisses(ctx, e, a, step, work.Unknown)

@@ -76,8 +76,8 @@ func (r *Runner) reportSkips(ctx context.Context) (more bool, _ error) {
 		}
 		why := fmt.Sprintf("its pattern takes too long, so it was not tried on %s; simplify it", s)
 		refused := runfact.SessionRefused.New(name, fact.Sentence(why))
-		unrecorded := owed.Unrecorded.New(name, fact.Sentence(why))
-		step := triggers.Step{State: a.state, Reports: []string{fact.Text(refused), fact.Text(unrecorded)}, Facts: []*futago.Fact{refused, unrecorded}}
+		unrecorded := workfact.Unrecorded.New(name, fact.Sentence(why))
+		step := trigger.Step{State: a.state, Reports: []string{fact.Text(refused), fact.Text(unrecorded)}, Facts: []*futago.Fact{refused, unrecorded}}
 		step.State.Event = max(step.State.Event, s.last)
 		if err := r.commit(ctx, a, step, nil); err != nil {
 			return false, err

@@ -122,8 +122,8 @@ func (r *Runner) ReportFiles(ctx context.Context, agent string, in consumed.Repo
 		consumedFiles.Delete(&b, key+path)
 	}
 	if in.Skipped.Count > 0 {
-		skipped := finding.FilesSkipped.New(in.Watch.Trigger, in.Watch.Facility, agent, in.Skipped.Count, in.Skipped.Example)
-		b.Events = append(b.Events, record.Event{Topic: triggers.Topic, Severity: futago.SeverityWarning, Message: fact.Text(skipped)})
+		skipped := clusterfact.FilesSkipped.New(in.Watch.Trigger, in.Watch.Facility, agent, in.Skipped.Count, in.Skipped.Example)
+		b.Events = append(b.Events, record.Event{Topic: trigger.Topic, Severity: futago.SeverityWarning, Message: fact.Text(skipped)})
 	}
 	return holder, r.writeProgress(ctx, b)
 }

@@ -59,7 +59,7 @@ type Runner struct {
 
 // activeTrigger is a trigger that is enabled and valid.
 type activeTrigger struct {
-	*triggers.Trigger
+	*trigger.Trigger
 	state   futago.TriggerState // committed, or ahead in ways that need no log entry
 	next    time.Time           // of the next evaluation; zero for never
 	origins []*futago.Origins   // nil for every sender
@@ -200,7 +200,7 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 		state, known := stateOf[t.Name]
 		if t.Disabled && t.File != nil {
 			r.disabled[t.Name] = t.File
-			r.paused[t.Name] = &activeTrigger{Trigger: &triggers.Trigger{Trigger: t.Trigger}, state: state}
+			r.paused[t.Name] = &activeTrigger{Trigger: &trigger.Trigger{Trigger: t.Trigger}, state: state}
 		}
 		if t.Disabled || !known {
 			continue
@@ -262,7 +262,7 @@ func (r *Runner) fireDue(ctx context.Context, a *activeTrigger) error {
 		if err != nil || !a.pending(now.Time) {
 			return err
 		}
-		step := triggers.Step{State: a.state}
+		step := trigger.Step{State: a.state}
 		if a.Schedule != nil {
 			if now.EveryRun, err = r.everyRunCounts(ctx, a); err != nil {
 				return err
@@ -285,7 +285,7 @@ func (r *Runner) fireDue(ctx context.Context, a *activeTrigger) error {
 }
 
 // now returns the time and, if the trigger forbids overlap, whether its last session is open.
-func (r *Runner) now(ctx context.Context, a *activeTrigger) (now triggers.Now, err error) {
+func (r *Runner) now(ctx context.Context, a *activeTrigger) (now trigger.Now, err error) {
 	now.Time = r.clock()
 	if a.IfBusy == batch.SkipIfBusy {
 		open, err := r.replica.Store.Sessions(ctx, futago.SessionQuery{Unit: a.Start.Unit, Open: true, Limit: 1})
@@ -308,7 +308,7 @@ func (r *Runner) now(ctx context.Context, a *activeTrigger) (now triggers.Now, e
 
 // commit proposes a state transition and the session it starts. e is nil, or the entry with its
 // file or arrival. The caller holds mu.
-func (r *Runner) commit(ctx context.Context, a *activeTrigger, step triggers.Step, e *command.StepTrigger) error {
+func (r *Runner) commit(ctx context.Context, a *activeTrigger, step trigger.Step, e *command.StepTrigger) error {
 	id := task.NewID()
 	e = cmp.Or(e, &command.StepTrigger{})
 	e.State = step.State

@@ -183,13 +183,13 @@ func (r *Runner) warnOfLeftFiles(ctx context.Context, h consumed.Holder, left ma
 	var paths []string
 	for _, path := range slices.Sorted(maps.Keys(left)) {
 		if taken[path].File != left[path] { // otherwise only the answer to its report was lost
-			paths = append(paths, jobs.Foreign(path))
+			paths = append(paths, engine.Foreign(path))
 		}
 	}
 	if paths == nil || err != nil {
 		return err
 	}
-	said := owed.LeftBehind.New(h.Watch.Trigger, h.Watch.Facility, work.Names(paths), int(consumed.Succession.Minutes()))
+	said := workfact.LeftBehind.New(h.Watch.Trigger, h.Watch.Facility, work.Names(paths), int(consumed.Succession.Minutes()))
 	s := alert.System(fileChanged, leftKey(h.Watch), alert.Warning, said)
 	s.Expire = changedLife
 	return r.raise(ctx, "", s)
@@ -200,5 +200,5 @@ func (r *Runner) endLeftFiles(ctx context.Context, old consumed.Holder, heir fut
 	if old.Removed.IsZero() {
 		return nil
 	}
-	return r.raise(ctx, "", alert.System(fileChanged, leftKey(old.Watch), alert.OK, owed.TakenOver.New(heir.Trigger, old.Watch.Trigger)))
+	return r.raise(ctx, "", alert.System(fileChanged, leftKey(old.Watch), alert.OK, workfact.TakenOver.New(heir.Trigger, old.Watch.Trigger)))
 }

@@ -45,7 +45,7 @@ func (r *rig) monitor(name string, on futago.FacilityID, every time.Duration) {
 
 func (r *rig) site() timeseries.Source {
 	nodes := []futago.Node{{ID: "a"}, {ID: "b"}, {ID: "idle"}}
-	return timeseries.Source{DB: r.log.DB, Nodes: repository.New(nodes, []futago.Scope{{ID: "WEB", Nodes: []futago.FacilityID{"a", "b"}}})}
+	return timeseries.Source{DB: r.log.DB, Nodes: node.New(nodes, []futago.Scope{{ID: "WEB", Nodes: []futago.FacilityID{"a", "b"}}})}
 }
 
 // expectMinutes compares rows as "NAME up/down/maintenance/no data".
@@ -180,7 +180,7 @@ func TestAvailabilityCountsOnlyWhileACheckExists(t *testing.T) {
 	r.Clock = r.Clock.Add(time.Hour)
 	r.Write(record.Configuration, func(b *record.Batch) error { return report.Journal(t.Context(), r.Records(), b, r.Clock, nil, "b") })
 	r.Clock = r.Clock.Add(time.Hour)
-	without := timeseries.Source{DB: r.log.DB, Nodes: repository.New(nil, nil)}
+	without := timeseries.Source{DB: r.log.DB, Nodes: node.New(nil, nil)}
 	r.expectMinutes(without, report.Query{On: "b"}, "b 3600/0/0/60")
 }
 

@@ -103,7 +103,7 @@ func (r *rig) run(hours int, minute func(at time.Time, n int) []monitoring.Sampl
 }
 
 func (r *rig) source() timeseries.Source {
-	return timeseries.Source{DB: r.log.DB, Nodes: repository.New(nil, nil)}
+	return timeseries.Source{DB: r.log.DB, Nodes: node.New(nil, nil)}
 }
 
 func (r *rig) handler() http.Handler {

@@ -52,7 +52,7 @@ func Report(ctx context.Context, r record.Reader, st *futago.ClusterStatus) {
 	stalls, _, _ := classLost.Get(ctx, r, stallDocument) // the replica's failure has its own finding
 	for _, s := range stalls {
 		if st.Now.Sub(s.Until).Abs() < stallShown {
-			finding.Advise(st, finding.SamplesStalled.New(s.Until))
+			clusterfact.Advise(st, clusterfact.SamplesStalled.New(s.Until))
 		}
 	}
 }

@@ -32,7 +32,7 @@ type config struct {
 	revision  task.Revision
 	records   record.Reader
 	log       record.Log
-	nodes     *repository.Index
+	nodes     *node.Index
 	monitors  map[string]*definition
 	calendars map[string]*calendar.Calendar
 	stored    []futago.Calendar
@@ -151,7 +151,7 @@ func (v views) outdated(c *config, replica *task.Replica) bool {
 const maxRereads = 10
 
 // monitorsAndNodes reads both as of one log entry, because a node and its values in a monitor change together.
-func (v views) monitorsAndNodes(ctx context.Context, replica *task.Replica) (list []*definition, nodes *repository.Index, err error) {
+func (v views) monitorsAndNodes(ctx context.Context, replica *task.Replica) (list []*definition, nodes *node.Index, err error) {
 	source := task.From(v.monitors)
 	for range maxRereads {
 		revision := source.Revision(replica)
@@ -199,7 +199,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 	old := e.config.Load()
 	first := old == nil
 	if first {
-		old = &config{nodes: repository.New(nil, nil), alerting: map[target]bool{}}
+		old = &config{nodes: node.New(nil, nil), alerting: map[target]bool{}}
 		if err := eachProblem(ctx, replica.Records(), func(t target, _ *alert.Alert) { old.alerting[t] = true }); err != nil {
 			return err
 		}

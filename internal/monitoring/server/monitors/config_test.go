@@ -18,7 +18,7 @@ func TestReloadFollowsWhatChanged(t *testing.T) {
 	s.AddNodes("n1")
 	s.Set(monitoring.Monitors, monitor, "a", 1)
 	s.Set(monitoring.Monitors, monitor, "b", 1)
-	first, err := v.load(t.Context(), s.Replica(), &config{nodes: repository.New(nil, nil)})
+	first, err := v.load(t.Context(), s.Replica(), &config{nodes: node.New(nil, nil)})
 	s.Must(err)
 	s.Set(alert.Silences, `{"name":"s","until":"2027-01-02T00:00:00Z"}`)
 	if v.outdated(first, s.Replica()) {
@@ -40,7 +40,7 @@ func TestReloadFollowsWhatChanged(t *testing.T) {
 }
 
 func TestLimitKeepsEstablishedPairs(t *testing.T) {
-	nodes := repository.New([]futago.Node{{ID: "n1"}, {ID: "n2"}}, nil)
+	nodes := node.New([]futago.Node{{ID: "n1"}, {ID: "n2"}}, nil)
 	monitor := func(name string) *definition {
 		return &definition{Policy: monitoring.NewPolicy(&monitoring.Monitor{Name: name, On: futago.ScopeAll, Check: monitoring.Check{Ping: &monitoring.Ping{}}})}
 	}

@@ -27,7 +27,7 @@ func TestSimRelayGetsOnlyNeededCredentials(t *testing.T) {
 		}
 		s.Set(monitoring.Credentials, `{"name":"top","snmp":{"community":"pw-top"},"sql":{"user":"u","password":"pw-any"}}`)
 		s.Set(monitoring.Credentials, `{"name":"deep","snmp":{"community":"pw-deep"},"sql":{"driver":"mysql","user":"u","password":"pw-mysql"}}`)
-		s.Edit(func(e *repository.Edit) error {
+		s.Edit(func(e *node.Edit) error {
 			return e.Import(futago.Repository{Nodes: []futago.Node{{ID: "db", Via: "r1"}}, Scopes: []futago.Scope{
 				{ID: "A", Credentials: []string{"top"}}, {ID: "B", Parent: "A", Credentials: []string{"deep"}, Nodes: []futago.FacilityID{"db", "h00"}},
 			}}, false)
@@ -39,7 +39,7 @@ func TestSimRelayGetsOnlyNeededCredentials(t *testing.T) {
 		expect(" any deep")
 		s.Set(monitoring.Credentials, `{"name":"deep","snmp":{"community":"pw-new"}}`)
 		expect(" any new")
-		s.Edit(func(e *repository.Edit) error {
+		s.Edit(func(e *node.Edit) error {
 			return e.PutNode(futago.Node{ID: "db", Via: "r1", Credentials: []string{"late"}})
 		})
 		expect("")

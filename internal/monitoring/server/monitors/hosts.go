@@ -60,7 +60,7 @@ func (e *Engine) Findings() []*futago.Fact {
 	if len(named) < len(nodes) {
 		named = append(slices.Clip(named), "…")
 	}
-	return []*futago.Fact{finding.AgentsOutdated.New(strings.Join(named, ", "), len(nodes))}
+	return []*futago.Fact{clusterfact.AgentsOutdated.New(strings.Join(named, ", "), len(nodes))}
 }
 
 // takeIncidents adds an event for each incident to a batch, queues the alerts, and reports whether there are any.

@@ -121,7 +121,7 @@ func (a *address) accept() bool {
 		return false
 	}
 	a.Note("accept %+v", device)
-	a.Edit(func(e *repository.Edit) error {
+	a.Edit(func(e *node.Edit) error {
 		return e.PutNode(futago.Node{ID: "gw", Platform: futago.PlatformLinux, Inventory: device})
 	})
 	time.Sleep(12 * time.Second)
@@ -135,7 +135,7 @@ func (a *address) replace() bool {
 		return false
 	}
 	for _, inventory := range []*futago.Inventory{{}, device} { // an empty one removes it
-		a.Edit(func(e *repository.Edit) error {
+		a.Edit(func(e *node.Edit) error {
 			return e.PutNode(futago.Node{ID: "gw", Platform: futago.PlatformLinux, Inventory: inventory})
 		})
 		a.statuses() // the engine has read the node

@@ -112,9 +112,9 @@ func (h *heldLogs) take(c *config, b *record.Batch, entry *monitoring.Entry) {
 	case entry.Line != nil:
 		b.Events = append(b.Events, c.lineEvent(entry))
 	case entry.Gap != nil:
-		skipped := finding.LogSkipped.New(entry.Monitor, entry.Node, h.agent.Name, entry.Gap.Bytes, entry.Gap.File)
+		skipped := clusterfact.LogSkipped.New(entry.Monitor, entry.Node, h.agent.Name, entry.Gap.Bytes, entry.Gap.File)
 		if entry.Gap.Rotated {
-			skipped = finding.JournalRotated.New(entry.Monitor, entry.Node)
+			skipped = clusterfact.JournalRotated.New(entry.Monitor, entry.Node)
 		}
 		b.Events = append(b.Events, record.Event{Topic: "monitor", Severity: futago.SeverityWarning, Message: fact.Text(skipped)})
 	case entry.Part != nil:
@@ -127,7 +127,7 @@ func (h *heldLogs) take(c *config, b *record.Batch, entry *monitoring.Entry) {
 // outcome is the answer to a report that has been committed.
 func (h *heldLogs) outcome() error {
 	if h.superseded {
-		return finding.LogSuperseded.Error(futago.CodeConflict)
+		return clusterfact.LogSuperseded.Error(futago.CodeConflict)
 	}
 	return nil
 }

@@ -53,7 +53,7 @@ func TestSimLogFollowsItsNode(t *testing.T) {
 		claim("b", 0, "epoch 2 at 10")
 		before := s.Replica().Machine.Applied().NextEvent
 		err := report("a", 1, "20")
-		if !fact.Is(fact.InError(err), finding.LogSuperseded) || s.Replica().Machine.Applied().NextEvent != before {
+		if !fact.Is(fact.InError(err), clusterfact.LogSuperseded) || s.Replica().Machine.Applied().NextEvent != before {
 			s.Errorf("want the former reader's line dropped, got %v", err)
 		}
 		claim("a", 1, "epoch 3 at 10")

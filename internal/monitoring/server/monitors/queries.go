@@ -18,7 +18,7 @@ type sampling struct{ began, last time.Time }
 func (e *Engine) newQueries() *queries.Runner {
 	return queries.New(queries.Options{
 		Env: e.env, Outages: e.o.Outages, History: e.o.History, Senders: e.o.Senders,
-		Nodes:    func() *repository.Index { return e.config.Load().nodes },
+		Nodes:    func() *node.Index { return e.config.Load().nodes },
 		Policies: e.policies,
 		Feeds:    e.feeds,
 	})

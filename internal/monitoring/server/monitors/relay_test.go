@@ -66,7 +66,7 @@ func newBranch(s *tasktest.Sim, via futago.FacilityID) *branch {
 			SNMP: &futago.SNMPAccess{Community: "the-community"}, SSH: &futago.SSHAccess{User: "u", Password: "ssh-password"}, WinRM: &futago.WinRMAccess{User: "u", Password: "winrm-password"},
 		})
 	}
-	s.Edit(func(e *repository.Edit) error { return e.Import(r, false) })
+	s.Edit(func(e *node.Edit) error { return e.Import(r, false) })
 	s.Set(monitoring.Monitors, `{"name":"ping","on":"OSAKA","every":"5s","timeout":"1s","ping":{}}`)
 	return b
 }
@@ -259,7 +259,7 @@ func TestSimUnusableRelayIsOneAlert(t *testing.T) {
 		if len(b.agents["r1"].plan.Relayed) > 0 {
 			s.Error("an old agent was sent relayed checks")
 		}
-		s.Edit(func(e *repository.Edit) error { return e.PutNode(futago.Node{ID: "r1", Unmanaged: true}) })
+		s.Edit(func(e *node.Edit) error { return e.PutNode(futago.Node{ID: "r1", Unmanaged: true}) })
 		b.run(60)
 		b.expect("relay-unusable/", "agent-connection/r1", "r1 unknown relay r1 does not exist or has no managed node")
 	})

@@ -18,7 +18,7 @@ func TestSimJoiningAScopeRestartsNoCheck(t *testing.T) {
 			s.Must(err)
 			return page.Statuses
 		}
-		store := func(r futago.Repository) { s.Edit(func(e *repository.Edit) error { return e.Import(r, false) }) }
+		store := func(r futago.Repository) { s.Edit(func(e *node.Edit) error { return e.Import(r, false) }) }
 		store(futago.Repository{Nodes: []futago.Node{{ID: "n"}}, Scopes: []futago.Scope{{ID: "LAB"}}})
 		s.Set(monitoring.Monitors, `{"name":"a","on":"n","every":"24h","promql":{"query":"vector(1)"}}`)
 		s.Set(monitoring.Monitors, `{"name":"b","on":"n","promql":{"query":"vector(1)"},"overrides":[{"on":"LAB","disabled":true}]}`)

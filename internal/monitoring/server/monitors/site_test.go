@@ -30,9 +30,9 @@ func setSite(s *tasktest.Sim, node string, password resource.Secret) {
 	s.Must(err)
 }
 
-func moveSite(s *tasktest.Sim, node, via futago.FacilityID, url string) {
-	s.Edit(func(e *repository.Edit) error {
-		return e.PutNode(futago.Node{ID: node, Via: via, Variables: map[string]string{"url": url}})
+func moveSite(s *tasktest.Sim, id, via futago.FacilityID, url string) {
+	s.Edit(func(e *node.Edit) error {
+		return e.PutNode(futago.Node{ID: id, Via: via, Variables: map[string]string{"url": url}})
 	})
 }
 

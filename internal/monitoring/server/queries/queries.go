@@ -30,7 +30,7 @@ type Options struct {
 	History monitoring.History
 	Senders *senders.Watch
 	// Nodes and Policies return the current configuration.
-	Nodes    func() *repository.Index
+	Nodes    func() *node.Index
 	Policies iter.Seq[*monitoring.Policy]
 	// Feeds lists the running scrapes, and the queries that store their results.
 	Feeds func() []Feed

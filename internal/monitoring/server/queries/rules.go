@@ -60,7 +60,7 @@ func (q *query) rule() monitoring.Checker {
 }
 
 // nodeOfAlert returns the node of an alert's series, unless the rule's labels name another.
-func nodeOfAlert(nodes *repository.Index, el timeseries.Element, labels exposition.Labels) futago.FacilityID {
+func nodeOfAlert(nodes *node.Index, el timeseries.Element, labels exposition.Labels) futago.FacilityID {
 	_, registered := nodes.Node(el.Node)
 	if registered && labels.Get(exposition.Node) == el.All.Get(exposition.Node) {
 		return el.Node

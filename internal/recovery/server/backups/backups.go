@@ -109,12 +109,12 @@ func Report(ctx context.Context, r record.Reader, st *futago.ClusterStatus) {
 		if _, problem := s.problem(of, st.Now); of.Disabled {
 			line = of.Name + ": disabled"
 		} else if problem != "" {
-			finding.AdviseText(st, problem)
+			clusterfact.AdviseText(st, problem)
 		}
 		st.Backups = append(st.Backups, line)
 	}
 	if err != nil {
-		finding.AdviseText(st, "scheduled backups cannot be checked: "+err.Error())
+		clusterfact.AdviseText(st, "scheduled backups cannot be checked: "+err.Error())
 	}
 }
 

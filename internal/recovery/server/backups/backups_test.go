@@ -88,7 +88,7 @@ func TestSimBackups(t *testing.T) {
 }
 
 func TestDue(t *testing.T) {
-	if retention.MinPassphrase != account.MinPassword {
+	if retention.MinPassphrase != password.MinPassword {
 		t.Error("a schedule accepts passphrases that a backup refuses")
 	}
 	s := retention.BackupSchedule{At: "02:30", TimeZone: "Europe/Berlin"}

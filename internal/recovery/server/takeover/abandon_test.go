@@ -26,7 +26,7 @@ func TestSimAbandonedHistoryHoldsWhatItKnew(t *testing.T) {
 		if period == nil || period.From.After(period.Until) || time.Since(period.From) > time.Minute {
 			s.Fatalf("got %v, want the seconds after the backup", period)
 		}
-		w.wantDecisions(finding.LostWork)
+		w.wantDecisions(clusterfact.LostWork)
 		page, err := w.Replica().Store.Runs(w.Context(), futago.RunQuery{State: futago.RunStateIndeterminate})
 		if err != nil || len(page.Runs) == 0 {
 			s.Errorf("got %+v, %v; want the run of the other history to be indeterminate", page.Runs, err)

@@ -265,7 +265,7 @@ func TestSimDoubtOutlastsAStop(t *testing.T) {
 		}
 		decisions, err := takeover.Decisions(s.Context(), n.Replica())
 		s.Must(err)
-		if len(decisions) != 1 || !fact.Is(decisions[0], finding.LostWork) {
+		if len(decisions) != 1 || !fact.Is(decisions[0], clusterfact.LostWork) {
 			s.Errorf("the status has %q, want only the unknown work", fact.Text(fact.All(decisions...)))
 		}
 		if len(n.ops.Notices("job-unknown")) != 1 || len(n.ops.Notices("job-failed"))+len(n.ops.Notices("job-not-started"))+len(n.ops.Notices("job-waiting")) > 0 {

@@ -58,16 +58,16 @@ func Decisions(ctx context.Context, r *task.Replica) (list []*futago.Fact, _ err
 	states, statesErr := r.Store.GroupStates(ctx)
 	for _, s := range states {
 		if s.Mirror.Resource == "" && !s.Mirror.Doubted.IsZero() {
-			list = append(list, finding.LostMirror.New(since, s.Group))
+			list = append(list, clusterfact.LostMirror.New(since, s.Group))
 		}
 	}
 	held, heldErr := heldSessions(ctx, r, gap)
 	if held > 0 {
-		list = append(list, finding.LostSessions.New(since, held))
+		list = append(list, clusterfact.LostSessions.New(since, held))
 	}
 	unknown, unknownErr := unknownWork(ctx, r)
 	if unknown > 0 {
-		list = append(list, finding.LostWork.New(since, unknown))
+		list = append(list, clusterfact.LostWork.New(since, unknown))
 	}
 	return list, cmp.Or(statesErr, heldErr, unknownErr)
 }
@@ -82,7 +82,7 @@ func decisionsAfterRevert(ctx context.Context, r *task.Replica) ([]*futago.Fact,
 		return nil, err
 	}
 	since := work.Losses{Reverts: reverts}.Latest().From
-	return []*futago.Fact{finding.LostWork.New(since.UTC().Format(time.RFC3339), unknown)}, err
+	return []*futago.Fact{clusterfact.LostWork.New(since.UTC().Format(time.RFC3339), unknown)}, err
 }
 
 // heldSessions counts those that need a release or a stop: of job channels, and below cluster version 7 all.

@@ -40,7 +40,7 @@ func (w *site) loseDefinition(goBack func(old []byte)) {
 	}
 	w.setWeb("new")
 	g := w.status("web")
-	next, err := groups.Operate(g.Group, g.State, futago.GroupWord{Verb: "release"}, "test", time.Now())
+	next, err := placement.Operate(g.Group, g.State, futago.GroupWord{Verb: "release"}, "test", time.Now())
 	w.Must(err)
 	w.Must(w.Propose(&command.StepGroup{State: next}))
 	w.pass(4*time.Second, 5*time.Second)

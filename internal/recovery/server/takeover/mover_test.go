@@ -55,7 +55,7 @@ type moverAgent struct {
 
 func newMover(w *site) *mover {
 	m := &mover{site: w, dir: replicatest.MemoryDir(w), agents: map[*host]*moverAgent{}, lastFile: time.Now()}
-	w.Edit(func(e *repository.Edit) error {
+	w.Edit(func(e *node.Edit) error {
 		floating := []netip.Addr{netip.MustParseAddr("192.0.2.20")}
 		return e.PutNode(futago.Node{ID: "x", Platform: futago.PlatformLinux, HostNames: []string{"host-a", "host-b"}, Addresses: floating})
 	})

@@ -75,7 +75,7 @@ func (s *Survivors) Findings() (list []*futago.Fact) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, run := range s.orphaned[:min(len(s.orphaned), maxNamed)] {
-		list = append(list, finding.LostRun.New(run))
+		list = append(list, clusterfact.LostRun.New(run))
 	}
 	return list
 }
@@ -107,7 +107,7 @@ func (s *Survivors) CheckStart(ctx context.Context, r *task.Replica, name string
 	for _, orphan := range orphans {
 		own := resemblance(exclusive, orphan, nodes)
 		if own > 0 && own >= resemblance(all, orphan, nodes) {
-			return finding.LostRun.Error(futago.CodeUnavailable, orphan)
+			return clusterfact.LostRun.Error(futago.CodeUnavailable, orphan)
 		}
 	}
 	return nil
@@ -115,7 +115,7 @@ func (s *Survivors) CheckStart(ctx context.Context, r *task.Replica, name string
 
 // resemblance ranks the job in some nets that fits a run best: 3 for its name and node, 2 for only its
 // name, and 1 for only its node, because the lost history may have renamed or added the job.
-func resemblance(nets []*futago.Job, run string, nodes *repository.Index) (best int) {
+func resemblance(nets []*futago.Job, run string, nodes *node.Index) (best int) {
 	_, name := sessionAndJob(run)
 	_, node := futago.CutRunName(run)
 	includesNode := func(target string) bool {

@@ -169,7 +169,7 @@ func (a *Accounts) recordRevert(ctx context.Context, r *task.Replica, gap futago
 }
 
 // unitsOn returns the units with a job that may run on one of some nodes, and those that start such a unit.
-func unitsOn(all []futago.JobUnit, nodes []futago.FacilityID, index *repository.Index) (list []futago.JobID) {
+func unitsOn(all []futago.JobUnit, nodes []futago.FacilityID, index *node.Index) (list []futago.JobID) {
 	includes := func(target string) bool {
 		isNamed := func(node futago.FacilityID) bool { return slices.Contains(nodes, node) }
 		return strings.Contains(target, "{{") || slices.ContainsFunc(index.Nodes(futago.FacilityID(target)), isNamed)

@@ -35,7 +35,7 @@ func TestSimJobChannelHoldsWhatMayHaveRun(t *testing.T) {
 			}
 			list, err := takeover.Decisions(s.Context(), s.Replica())
 			s.Must(err)
-			shown := fact.Find(fact.All(list...), finding.LostSessions) != nil
+			shown := fact.Find(fact.All(list...), clusterfact.LostSessions) != nil
 			if !maps.Equal(got, held) || shown != decision {
 				s.Errorf("held: %v, in the status: %t; want %v, %t", got, shown, held, decision)
 			}

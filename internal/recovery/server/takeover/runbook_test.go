@@ -73,7 +73,7 @@ var procedures = map[string]func(*site){
 		w.abandon(other)
 		w.boot(w.a)
 		w.ops.Await("restored", alert.Info)
-		if fact.Find(fact.All(w.decisions()...), finding.LostSessions) != nil {
+		if fact.Find(fact.All(w.decisions()...), clusterfact.LostSessions) != nil {
 			w.Error("a session is held that began after the other history")
 		}
 	},
@@ -169,7 +169,7 @@ var procedures = map[string]func(*site){
 		if w.serves() {
 			w.Error("the group has started by itself")
 		}
-		w.wantDecisions(finding.LostSessions, finding.LostWork)
+		w.wantDecisions(clusterfact.LostSessions, clusterfact.LostWork)
 		w.operate(futago.GroupVerbStart, "")
 	},
 	"restore between two moves": func(w *site) {
@@ -259,7 +259,7 @@ func (w *site) takeOver() (other takeover.Other) {
 	}
 	w.pass(35*time.Second, 40*time.Second)
 	if w.without == "" {
-		w.wantDecisions(finding.LostMirror, finding.LostSessions, finding.LostWork)
+		w.wantDecisions(clusterfact.LostMirror, clusterfact.LostSessions, clusterfact.LostWork)
 		w.ops.Await("restored", alert.Info)
 	}
 	return other

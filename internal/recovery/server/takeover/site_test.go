@@ -241,7 +241,7 @@ func (w *site) operate(verb futago.GroupVerb, h futago.MemberID) {
 	g, err := w.Replica().Store.Group(w.Context(), "files")
 	w.Must(err)
 	w.Await("the operation", func() error {
-		next, err := groups.Operate(g, w.state(), futago.GroupWord{Verb: verb, Host: h}, "test", time.Now())
+		next, err := placement.Operate(g, w.state(), futago.GroupWord{Verb: verb, Host: h}, "test", time.Now())
 		w.Must(err)
 		return w.Propose(&command.StepGroup{State: next})
 	})

@@ -113,7 +113,7 @@ func TestSimAloneCoversNestedUnits(t *testing.T) {
 					s.Leader().Survivors.Report("agent", []string{orphan})
 					for i := range runs {
 						err := s.Leader().Survivors.CheckStart(s.Context(), s.Replica(), runs[i].Name)
-						if fact.Is(fact.InError(err), finding.LostRun) != waits {
+						if fact.Is(fact.InError(err), clusterfact.LostRun) != waits {
 							s.Errorf("%s: %s beside %s: got %v, want a wait: %t", head, runs[i].Name, orphan, err, waits)
 						}
 					}

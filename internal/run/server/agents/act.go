@@ -70,7 +70,7 @@ func (l *List) allow(a futago.Agent, node futago.FacilityID, afterwards bool) er
 		return nil
 	case s == nil, s.missed:
 		// Its next poll tells what it serves. It may only have been late.
-		return finding.PollFirst.Error(futago.CodeUnavailable)
+		return clusterfact.PollFirst.Error(futago.CodeUnavailable)
 	}
 	return futago.Errorf(futago.CodeForbidden, "agent %s does not serve node %.64q", a.Name, node).WithAction("see futago agents for what it serves")
 }

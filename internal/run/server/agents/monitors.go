@@ -121,7 +121,7 @@ func (l monitored) Served(a futago.Agent) (current, former []futago.FacilityID, 
 	case !l.leads:
 		return nil, nil, ErrNotLeading
 	case s == nil || s.missed:
-		return nil, nil, finding.PollFirst.Error(futago.CodeUnavailable)
+		return nil, nil, clusterfact.PollFirst.Error(futago.CodeUnavailable)
 	}
 	s.reported = time.Now()
 	return s.serves, slices.Concat(s.served, a.Facilities), nil

@@ -59,7 +59,7 @@ func (e *enrolled) lack(ctx context.Context, replica *task.Replica, n *futago.No
 }
 
 // Serves returns a function that reports whether the leader runs a node's commands, as far as that can be read.
-func Serves(ctx context.Context, env task.Env, nodes *repository.Index) func(futago.FacilityID) bool {
+func Serves(ctx context.Context, env task.Env, nodes *node.Index) func(futago.FacilityID) bool {
 	var agents enrolled
 	return func(id futago.FacilityID) bool {
 		replica, err := env.Replica()

@@ -26,21 +26,21 @@ func TestNothingPassesAStandIn(t *testing.T) {
 		next("U", "D", "", `jobId="N" status="2"`), next("U", "E", "", `jobId="N"`+other),
 		jobXML("U", "O", `type="1" `+deadlineXML("end", 10)+">"), next("O", "F", "", `jobId="X"`+other), next("U", "G", "", `jobId="O" status="4"`)).Units[0]
 	for _, stopped := range []futago.JobID{"X", "M", "N", "U", "B"} {
-		now, engine := time.Date(2027, 1, 4, 0, 0, 0, 0, time.UTC), jobs.New(world{})
-		runs := func(e jobs.Effects, refused *futago.Error) bool {
+		now, runner := time.Date(2027, 1, 4, 0, 0, 0, 0, time.UTC), engine.New(world{})
+		runs := func(e engine.Effects, refused *futago.Error) bool {
 			if refused != nil {
 				t.Fatalf("%s: %v", stopped, refused)
 			}
-			return slices.ContainsFunc(e.Actions, func(a jobs.Action) bool { return a.Order != nil })
+			return slices.ContainsFunc(e.Actions, func(a engine.Action) bool { return a.Order != nil })
 		}
 		for _, id := range []string{"s", "other"} {
-			runs(engine.Start(now, must(jobs.Prepare(futago.JobSession{ID: id, Unit: u, StartedAt: now, ClusterVersion: 3}, nil))))
+			runs(runner.Start(now, must(engine.Prepare(futago.JobSession{ID: id, Unit: u, StartedAt: now, ClusterVersion: 3}, nil))))
 		}
 		do := func(verb futago.JobVerb, job futago.JobID) bool {
-			return runs(engine.Operate(now, futago.JobOperation{Session: "s", Job: job, Verb: verb}))
+			return runs(runner.Operate(now, futago.JobOperation{Session: "s", Job: job, Verb: verb}))
 		}
 		now = now.Add(time.Hour)
-		if runs(engine.Advance(now), nil) || do(futago.JobVerbStop, stopped) {
+		if runs(runner.Advance(now), nil) || do(futago.JobVerbStop, stopped) {
 			t.Errorf("%s: a successor ran", stopped)
 		}
 		if stopped != "U" && (do(batch.Resume, "U") || !do(futago.JobVerbApprove, "X")) {

@@ -26,7 +26,7 @@ import (
 // Options are what an export does not say.
 type Options struct {
 	// Nodes are those that the cluster has already.
-	Nodes *repository.Index
+	Nodes *node.Index
 	// TimeZone overrides the export's zone. HostZone applies if there is neither.
 	TimeZone, HostZone string
 	// MailServer and MailFrom override the export's properties.
@@ -71,7 +71,7 @@ type converter struct {
 	exportLanguage string                    // see japanese
 	nodeSources    []*element                // of Repository.Nodes
 	nodeVariables  map[string]bool
-	index          *repository.Index
+	index          *node.Index
 	// These have what was imported, by Hinemos's ID.
 	calendars, queues map[string]string
 	checks            map[string]string // monitors that a job can run

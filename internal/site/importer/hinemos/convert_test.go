@@ -34,7 +34,7 @@ func must[T any](v T, err error) T {
 }
 
 func convert(e *Export) Result {
-	return must(Convert(e, Options{Nodes: repository.New([]futago.Node{{ID: "n", Platform: futago.PlatformLinux}}, nil), HostZone: "Asia/Tokyo"}))
+	return must(Convert(e, Options{Nodes: node.New([]futago.Node{{ID: "n", Platform: futago.PlatformLinux}}, nil), HostZone: "Asia/Tokyo"}))
 }
 
 func sample() Result { return convert(must(ReadFiles(sampleDir))) }
@@ -121,8 +121,8 @@ func TestSampleSchedules(t *testing.T) {
 	} {
 		name, day, _ := strings.Cut(when, " ")
 		from := must(time.ParseInLocation(time.DateOnly, "2027-"+day, tokyo))
-		trigger := all[slices.IndexFunc(all, func(t futago.Trigger) bool { return t.Name == name })]
-		times := must(triggers.New(trigger, must(calendar.Compile(r.Calendars)))).Plan(from, from.AddDate(0, 0, 1), 100)
+		named := all[slices.IndexFunc(all, func(t futago.Trigger) bool { return t.Name == name })]
+		times := must(trigger.New(named, must(calendar.Compile(r.Calendars)))).Plan(from, from.AddDate(0, 0, 1), 100)
 		got := fmt.Sprint(len(times))
 		if len(times) > 0 {
 			got += times[0].In(tokyo).Format(" 15:04")
@@ -160,7 +160,7 @@ func TestSampleRules(t *testing.T) {
 		line("a timeout"): "warning", line("timeout, retry"): "nothing", line("起動しました"): "info",
 		trap("5", "12"): "critical バッテリ運転 残り12分", trap("6", ""): "unknown", trap("9", "passed"): "info", trap("9", "not passed"): "warning",
 	} {
-		trial := must(eventrule.NewTrial(eventrule.Config{Names: mib.NewTable(nil), Nodes: repository.Of(r.Repository)}, eventrule.Draft{Rules: r.Rules}))
+		trial := must(eventrule.NewTrial(eventrule.Config{Names: mib.NewTable(nil), Nodes: node.Of(r.Repository)}, eventrule.Draft{Rules: r.Rules}))
 		trial.Add(eventrule.Occurrence{Trap: event, Count: 1})
 		got := "nothing"
 		for _, f := range trial.Report(time.Time{}, true).Findings {
@@ -253,7 +253,7 @@ func TestRoleWithLowerGrant(t *testing.T) {
 }
 
 func TestStoredSettingsStay(t *testing.T) {
-	site := repository.New([]futago.Node{{ID: "web1", Credentials: []string{"own"}}}, []futago.Scope{{ID: "WMS", Credentials: []string{"shared"}}})
+	site := node.New([]futago.Node{{ID: "web1", Credentials: []string{"own"}}}, []futago.Scope{{ID: "WMS", Credentials: []string{"shared"}}})
 	expect(t, must(Convert(must(ReadFiles(sampleDir)), Options{Nodes: site})), "credentials:[own]\ncredentials:[shared]")
 }
 
@@ -293,7 +293,7 @@ func FuzzConvert(f *testing.F) {
 		}
 		e := all[at%uint(len(all))]
 		e.text, e.children = value, nil
-		result, _ := Convert(&r.Export, Options{Nodes: repository.New(nil, nil)})
+		result, _ := Convert(&r.Export, Options{Nodes: node.New(nil, nil)})
 		if notes := fmt.Sprint(result.Notes); strings.Contains(notes, "sample-") && !strings.Contains(value+file, "sample-") {
 			t.Errorf("a password in %s", notes)
 		}

@@ -57,7 +57,7 @@ func (c *converter) convertKicks() {
 				start.Variables[v.Name] = append(slices.Clip(v.Choices), "unused")[0]
 			}
 		}
-		if ready, err := triggers.New(t, calendars); c.ok(cmp.Or(errCalendars, err)) && c.ok(ready.Fits(u.out)) {
+		if ready, err := trigger.New(t, calendars); c.ok(cmp.Or(errCalendars, err)) && c.ok(ready.Fits(u.out)) {
 			c.Triggers = append(c.Triggers, t)
 		}
 	})

@@ -18,7 +18,7 @@ var builtInScopes = map[string]futago.FacilityID{
 }
 
 func facilityID(id string) futago.FacilityID {
-	if repository.BuiltIn(futago.FacilityID(id)) {
+	if node.BuiltIn(futago.FacilityID(id)) {
 		return futago.FacilityID(derive(id))
 	}
 	return futago.FacilityID(objectName(id))
@@ -86,7 +86,7 @@ func (c *converter) reindex() {
 	all := c.Nodes.Repository()
 	nodes := append(slices.DeleteFunc(slices.Clone(all.Nodes), func(n futago.Node) bool { return imported(n.ID) }), c.Repository.Nodes...)
 	scopes := append(slices.DeleteFunc(slices.Clone(all.Scopes), func(s futago.Scope) bool { return imported(s.ID) }), c.Repository.Scopes...)
-	c.index = repository.New(nodes, scopes)
+	c.index = node.New(nodes, scopes)
 	for i := range nodes {
 		for name := range nodes[i].Variables {
 			c.nodeVariables[name] = true
@@ -95,7 +95,7 @@ func (c *converter) reindex() {
 }
 
 // scope converts a pending scope after its parent.
-func (c *converter) scope(id string, pending map[string]*element, edit *repository.Edit) {
+func (c *converter) scope(id string, pending map[string]*element, edit *node.Edit) {
 	e := pending[id]
 	delete(pending, id)
 	if e == nil {
@@ -156,7 +156,7 @@ func keepStored[T comparable](c *converter, what string, imported, stored []T) [
 
 func (c *converter) node(id string, e *element) futago.Node {
 	n, _ := c.Nodes.Node(facilityID(id))
-	n = repository.MaskedNode(n)
+	n = node.MaskedNode(n)
 	n.ID, n.Name, n.Description = futago.FacilityID(c.named(id, string(facilityID(id)))), e.word("facilityName"), oneLine(e.raw("description"))
 	n.Unmanaged, n.JobPriority, n.JobSlots = !e.enabled("validFlg"), e.number("jobPriority", 16), e.number("jobMultiplicity", 0)
 	n.Platform = futago.Platform(builtInScopes[e.word("platformFamily")])

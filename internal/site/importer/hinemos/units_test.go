@@ -21,12 +21,12 @@ func (world) Ended(_, _ futago.JobID, _ time.Time) []futago.SessionJob { return 
 
 // play runs a unit in the job engine. It returns the jobs that ran, in order, and then the unit's status or "waits".
 func play(u futago.JobUnit, exitCodes map[string]int) (ran []string) {
-	now, engine, status := time.Date(2027, 1, 4, 0, 0, 0, 0, time.UTC), jobs.New(world{}), "waits"
-	first, refused := engine.Start(now, must(jobs.Prepare(futago.JobSession{ID: "s", Unit: u, StartedAt: now, ClusterVersion: 3}, nil)))
+	now, runner, status := time.Date(2027, 1, 4, 0, 0, 0, 0, time.UTC), engine.New(world{}), "waits"
+	first, refused := runner.Start(now, must(engine.Prepare(futago.JobSession{ID: "s", Unit: u, StartedAt: now, ClusterVersion: 3}, nil)))
 	if refused != nil {
 		panic(refused)
 	}
-	for queue := []jobs.Effects{first}; len(queue) > 0; queue = queue[1:] {
+	for queue := []engine.Effects{first}; len(queue) > 0; queue = queue[1:] {
 		for _, j := range queue[0].Jobs {
 			if j.Job == u.ID && j.State == futago.JobEnded {
 				status = string(j.Status)
@@ -36,7 +36,7 @@ func play(u futago.JobUnit, exitCodes map[string]int) (ran []string) {
 			if o := a.Order; o != nil {
 				id := strings.Split(o.Name, "~")[1]
 				ran, now = append(ran, id), now.Add(time.Second)
-				queue = append(queue, engine.Ended(now, &futago.RunResult{Run: o.Name + ":" + string(o.Nodes[0]), End: futago.RunExited, ExitCode: exitCodes[id]}))
+				queue = append(queue, runner.Ended(now, &futago.RunResult{Run: o.Name + ":" + string(o.Nodes[0]), End: futago.RunExited, ExitCode: exitCodes[id]}))
 			}
 		}
 	}
@@ -155,15 +155,15 @@ func TestRandomNetsEndAsInHinemos(t *testing.T) {
 
 func TestDeniedStandInAsksAgain(t *testing.T) {
 	u := unitOf(jobXML("U", "A", `type="14">`), jobXML("U", "B", commandXML+">"+after(`jobId="A" status="4"`))).Units[0]
-	now, engine := time.Date(2027, 1, 4, 0, 0, 0, 0, time.UTC), jobs.New(world{})
-	if _, refused := engine.Start(now, must(jobs.Prepare(futago.JobSession{ID: "s", Unit: u, StartedAt: now, ClusterVersion: 3}, nil))); refused != nil {
+	now, runner := time.Date(2027, 1, 4, 0, 0, 0, 0, time.UTC), engine.New(world{})
+	if _, refused := runner.Start(now, must(engine.Prepare(futago.JobSession{ID: "s", Unit: u, StartedAt: now, ClusterVersion: 3}, nil))); refused != nil {
 		t.Fatal(refused)
 	}
 	for _, verb := range []futago.JobVerb{futago.JobVerbDeny, futago.JobVerbDeny, futago.JobVerbApprove} {
 		now = now.Add(time.Minute)
-		engine.Advance(now)
-		effects, refused := engine.Operate(now, futago.JobOperation{Session: "s", Job: "A", Verb: verb})
-		started := slices.ContainsFunc(effects.Actions, func(a jobs.Action) bool { return a.Order != nil })
+		runner.Advance(now)
+		effects, refused := runner.Operate(now, futago.JobOperation{Session: "s", Job: "A", Verb: verb})
+		started := slices.ContainsFunc(effects.Actions, func(a engine.Action) bool { return a.Order != nil })
 		if refused != nil || started != (verb == futago.JobVerbApprove) {
 			t.Fatalf("%s: the successor started: %t, %v", verb, started, refused)
 		}

@@ -29,7 +29,7 @@ type Note = importer.Note
 
 // Site is what the cluster already has.
 type Site struct {
-	Nodes    *repository.Index
+	Nodes    *node.Index
 	Monitors []monitoring.Monitor
 }
 

@@ -16,7 +16,7 @@ import (
 )
 
 func site() Site {
-	return Site{Nodes: repository.New([]futago.Node{{ID: "web1", Platform: futago.PlatformLinux, Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.1")}}}, nil)}
+	return Site{Nodes: node.New([]futago.Node{{ID: "web1", Platform: futago.PlatformLinux, Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.1")}}}, nil)}
 }
 
 func TestConvert(t *testing.T) {
@@ -42,7 +42,7 @@ func TestConvert(t *testing.T) {
 		t.Errorf("it differs from testdata/converted.txt, which FUTAGO_UPDATE=1 rewrites:\n%s", &got)
 	}
 
-	s.Nodes, s.Monitors = repository.New(append(s.Nodes.Repository().Nodes, r.Nodes...), nil), r.Monitors
+	s.Nodes, s.Monitors = node.New(append(s.Nodes.Repository().Nodes, r.Nodes...), nil), r.Monitors
 	s.Monitors[0].Disabled = true
 	again, err := Convert([]string{"testdata/prometheus.yml"}, s)
 	if err != nil || len(again.Nodes) > 0 || !reflect.DeepEqual(again.Monitors, s.Monitors) {

@@ -103,7 +103,7 @@ func (c *Client) Remove(k resource.Kind, name string) {
 }
 
 // Edit changes nodes and scopes.
-func (c *Client) Edit(edit func(*repository.Edit) error) {
+func (c *Client) Edit(edit func(*node.Edit) error) {
 	c.Helper()
 	_, err := c.Editor().ChangeRepository(c.Context(), edit)
 	c.Must(err)
@@ -112,7 +112,7 @@ func (c *Client) Edit(edit func(*repository.Edit) error) {
 // AddNodes adds Linux nodes, which are all in the scope "linux".
 func (c *Client) AddNodes(ids ...futago.FacilityID) {
 	c.Helper()
-	c.Edit(func(e *repository.Edit) (err error) {
+	c.Edit(func(e *node.Edit) (err error) {
 		for i := 0; err == nil && i < len(ids); i++ {
 			err = e.PutNode(futago.Node{ID: ids[i], Platform: futago.PlatformLinux})
 		}
@@ -123,7 +123,7 @@ func (c *Client) AddNodes(ids ...futago.FacilityID) {
 // RemoveNode removes a node or scope.
 func (c *Client) RemoveNode(id futago.FacilityID) {
 	c.Helper()
-	c.Edit(func(e *repository.Edit) error { return e.Remove(id) })
+	c.Edit(func(e *node.Edit) error { return e.Remove(id) })
 }
 
 // Send delivers one batch of traps from 192.0.2.1 to both managers.

@@ -34,7 +34,7 @@ func Open(ctx context.Context, path string) (*task.Replica, error) {
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
-	r := &task.Replica{Store: db, Machine: m, Keys: Keys{}, Repository: func(context.Context) (*repository.Index, error) { return m.Index(), nil }}
+	r := &task.Replica{Store: db, Machine: m, Keys: Keys{}, Repository: func(context.Context) (*node.Index, error) { return m.Index(), nil }}
 	r.Metrics = timeseries.NewDB(db.Samples(), r.Records(), func(int) {})
 	r.Archive = r.NewAlertIndex()
 	return r, nil
