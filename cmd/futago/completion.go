@@ -5,8 +5,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"text/tabwriter"
 
 	"github.com/alecthomas/kong"
+
+	"github.com/futago/futago/cmd/futago/internal/cli"
 )
 
 type completionCmd struct {
@@ -15,7 +18,7 @@ type completionCmd struct {
 
 // Help shows how to install it.
 func (*completionCmd) Help() string {
-	return examples(
+	return cli.Examples(
 		"source <(futago completion bash)                 in ~/.bashrc",
 		"source <(futago completion zsh)                  in ~/.zshrc, after compinit",
 		"futago completion fish > ~/.config/fish/completions/futago.fish",
@@ -23,20 +26,20 @@ func (*completionCmd) Help() string {
 }
 
 // Run prints a script made from the tree of commands.
-func (c *completionCmd) Run(e *env, k *kong.Kong) error {
+func (c *completionCmd) Run(e *cli.Env, k *kong.Kong) error {
 	var t completions
 	t.collect(k.Model.Node, "")
 	t.collectEdit(k.Model.Node)
 	switch c.Shell {
 	case "fish":
-		_, err := fmt.Fprint(e.out, t.fish())
+		_, err := fmt.Fprint(e.Out, t.fish())
 		return err
 	case "zsh":
-		if _, err := fmt.Fprintln(e.out, "autoload -U +X bashcompinit && bashcompinit"); err != nil {
+		if _, err := fmt.Fprintln(e.Out, "autoload -U +X bashcompinit && bashcompinit"); err != nil {
 			return err
 		}
 	}
-	_, err := fmt.Fprint(e.out, t.bash())
+	_, err := fmt.Fprint(e.Out, t.bash())
 	return err
 }
 
@@ -56,7 +59,7 @@ type flagWords struct{ flag, words string }
 // collect notes the words that may follow each command path.
 func (t *completions) collect(n *kong.Node, path string) {
 	runs := cmp.Or(n.DefaultCmd, n)
-	p := pathWords{path: path, words: strings.Fields(argumentNames(runs))}
+	p := pathWords{path: path, words: strings.Fields(cli.ArgumentNames(runs))}
 	for _, group := range runs.AllFlags(true) {
 		for _, f := range group {
 			p.words = append(p.words, "--"+f.Name)
@@ -89,7 +92,7 @@ func (t *completions) flag(f *kong.Flag) {
 	if f.IsBool() {
 		return
 	}
-	w := flagWords{flag: "--" + f.Name, words: flagNames[f.Name]}
+	w := flagWords{flag: "--" + f.Name, words: cli.FlagNames[f.Name]}
 	if f.Enum != "" {
 		w.words = strings.Join(f.EnumSlice(), " ")
 	}
@@ -198,4 +201,34 @@ func fishWords(words string) string {
 		}
 	}
 	return strings.Join(list, " ")
+}
+
+// namesCmd serves the completion scripts. In their lists of words, @ and a collection of the
+// REST API stand for the names in it.
+type namesCmd struct {
+	Collection string `arg:"" help:"Such as nodes."`
+}
+
+// Run prints one name on each line.
+func (c *namesCmd) Run(e *cli.Env) error {
+	objects, err := cli.ObjectsIn(e, c.Collection)
+	if err != nil {
+		return err
+	}
+	return e.Print(objects, func(t *tabwriter.Writer) {
+		for _, name := range cli.NamesOfObjects(objects) {
+			cli.Row(t, name)
+		}
+	})
+}
+
+// collectEdit adds the kinds that follow futago edit, and their names.
+func (t *completions) collectEdit(root *kong.Node) {
+	at := slices.IndexFunc(t.paths, func(p pathWords) bool { return p.path == "edit" })
+	for _, noun := range root.Children {
+		if k := cli.KindNamed(noun.Name); k != nil && slices.ContainsFunc(noun.Children, func(n *kong.Node) bool { return n.Name == "edit" }) {
+			t.paths[at].words = append(t.paths[at].words, noun.Name)
+			t.paths = append(t.paths, pathWords{"edit " + noun.Name, []string{"@" + k.Describe().Plural}})
+		}
+	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/text/lazy"
 )
 
@@ -27,12 +28,12 @@ type elapsedLine struct {
 }
 
 // showElapsed takes over e's output until stop is called.
-func showElapsed(e *env, command string) (stop func()) {
-	if f, ok := e.err.(*os.File); !ok || !slowCommands.MatchString(command) || !term.IsTerminal(int(f.Fd())) || os.Getenv("TERM") == "dumb" {
+func showElapsed(e *cli.Env, command string) (stop func()) {
+	if f, ok := e.Err.(*os.File); !ok || !slowCommands.MatchString(command) || !term.IsTerminal(int(f.Fd())) || os.Getenv("TERM") == "dumb" {
 		return func() {}
 	}
-	l, done := &elapsedLine{terminal: e.err}, make(chan struct{})
-	e.out, e.err = erasingWriter{l, e.out}, erasingWriter{l, e.err}
+	l, done := &elapsedLine{terminal: e.Err}, make(chan struct{})
+	e.Out, e.Err = erasingWriter{l, e.Out}, erasingWriter{l, e.Err}
 	var ticking sync.WaitGroup
 	ticking.Go(func() {
 		for start := time.Now(); ; l.show(fmt.Sprintf("%s: working, %s", command, time.Since(start).Round(time.Second))) {
@@ -46,7 +47,7 @@ func showElapsed(e *env, command string) (stop func()) {
 	return func() {
 		close(done)
 		ticking.Wait()
-		_, _ = e.err.Write(nil) // erases the line
+		_, _ = e.Err.Write(nil) // erases the line
 	}
 }
 

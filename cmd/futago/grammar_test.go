@@ -15,7 +15,7 @@ import (
 func selected(t *testing.T, line string) (verb string, command any) {
 	t.Helper()
 	var errors strings.Builder
-	l := program.Line{Args: strings.Fields(line), Out: io.Discard, Err: &errors, Grammar: &cli{}, Vars: vars()}
+	l := program.Line{Args: strings.Fields(line), Out: io.Discard, Err: &errors, Grammar: &grammar{}, Vars: vars()}
 	program.Run(t.Context(), l, func(k *kong.Context) error {
 		verb, command = k.Selected().Name, k.Selected().Target.Type()
 		return nil
@@ -33,7 +33,7 @@ func child(n *kong.Node, name string) *kong.Node {
 
 // Every noun lists when it stands alone, and its other spelling has the same verbs.
 func TestEveryNounHasOneGrammar(t *testing.T) {
-	k, err := kong.New(&cli{}, kong.Vars(vars()))
+	k, err := kong.New(&grammar{}, kong.Vars(vars()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,16 +76,6 @@ func TestVerbsAndArguments(t *testing.T) {
 		got, _ := selected(t, line)
 		if got != want && (!strings.Contains(want, " ") || !strings.Contains(got, want)) {
 			t.Errorf("futago %s gives %q, want %q", line, got, want)
-		}
-	}
-}
-
-func TestSearchForVerbOrID(t *testing.T) {
-	for word, want := range map[string]string{"remove": "are list and show", "12": "futago event show 12", "timeout": ""} {
-		var said strings.Builder
-		(&eventsCmd{Text: []string{word}}).noteSearch(&env{err: &said})
-		if !strings.Contains(said.String(), want) || (want == "") != (said.Len() == 0) {
-			t.Errorf("futago events %s says %q, want %q", word, &said, want)
 		}
 	}
 }

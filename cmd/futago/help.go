@@ -9,6 +9,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/human"
@@ -104,29 +105,12 @@ func overview(root *kong.Node) string {
 		}
 	}
 	slices.Sort(others)
-	b.WriteString("\n" + wrap("More: "+strings.Join(others, ", "), ""))
+	b.WriteString("\n" + cli.Wrap("More: "+strings.Join(others, ", "), ""))
 	return b.String() + `
 Details: futago help COMMAND, futago help --manual. For scripts: -o json|yaml.
 Away from a manager's host, run futago login, or pass --api, --ca, --api-token.
 
 ` + program.ExitCodes + "\n"
-}
-
-// wrap breaks a paragraph into lines that fit 80 columns, each after an indent.
-func wrap(text, indent string) string {
-	var b strings.Builder
-	line := indent
-	for word := range strings.FieldsSeq(text) {
-		if line != indent && len(line)+len(word) >= 80 {
-			b.WriteString(line + "\n")
-			line = indent
-		}
-		if line != indent {
-			line += " "
-		}
-		line += word
-	}
-	return b.String() + line + "\n"
 }
 
 type helpCmd struct {
@@ -136,7 +120,7 @@ type helpCmd struct {
 }
 
 // Run prints a command's help, or a page of the manual.
-func (c *helpCmd) Run(e *env, k *kong.Kong) error {
+func (c *helpCmd) Run(e *cli.Env, k *kong.Kong) error {
 	traced, err := kong.Trace(k, c.Command)
 	if c.Manual || err != nil || traced.Error != nil {
 		page, found := manualPage(strings.Join(c.Command, "-"))
@@ -144,11 +128,11 @@ func (c *helpCmd) Run(e *env, k *kong.Kong) error {
 			printHits(e, strings.Join(c.Command, " "))
 			return unknownTopic(k, strings.Join(c.Command, " "))
 		}
-		_, err := fmt.Fprint(e.out, page)
+		_, err := fmt.Fprint(e.Out, page)
 		return err
 	}
 	if c.Man {
-		_, err := fmt.Fprint(e.out, manPage(cmp.Or(traced.Selected(), k.Model.Node)))
+		_, err := fmt.Fprint(e.Out, manPage(cmp.Or(traced.Selected(), k.Model.Node)))
 		return err
 	}
 	return traced.PrintUsage(false)
@@ -170,6 +154,6 @@ func unknownTopic(k *kong.Kong, topic string) error {
 type versionCmd struct{}
 
 // Run prints the version.
-func (*versionCmd) Run(e *env) error {
-	return e.print(map[string]string{"version": version.String()}, func(t *tabwriter.Writer) { row(t, version.String()) })
+func (*versionCmd) Run(e *cli.Env) error {
+	return e.Print(map[string]string{"version": version.String()}, func(t *tabwriter.Writer) { cli.Row(t, version.String()) })
 }

@@ -9,59 +9,43 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"time"
 	_ "time/tzdata" // time_zone works on hosts without zone files
 
 	"github.com/alecthomas/kong"
 
+	"github.com/futago/futago/cmd/futago/internal/cli"
+	"github.com/futago/futago/cmd/futago/internal/groupcmd"
 	"github.com/futago/futago/cmd/internal/agentcmd"
 	"github.com/futago/futago/cmd/internal/program"
-	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
-	"github.com/futago/futago/internal/site/configdir"
 )
 
 func main() {
-	asMonitor()
+	groupcmd.AsMonitor()
 	program.Main(run)
-}
-
-// env is what every command gets.
-type env struct {
-	ctx         context.Context //nolint:containedctx // the life of one command
-	out, err    io.Writer
-	global      *globals
-	command     string // such as "futago node set"
-	clients     []*client.Client
-	login       *savedLogin     // nil unless the command uses it
-	written     effect.Receiver // what the last write did
-	secrets     configdir.Resolver
-	printedYAML bool
-	fit         bool          // cut the lines of a table to the width of a terminal
-	timeout     time.Duration // of one request; 0 is the client's default
 }
 
 // run executes one command line and returns the exit code.
 func run(ctx context.Context, args []string, out, errw io.Writer) int {
-	var c cli
+	var c grammar
 	l := program.Line{Args: args, Out: out, Err: errw, Grammar: &c, Overview: overview, Vars: vars(), ReadGrammar: []string{"help", "completion"}}
 	return program.Run(ctx, l, func(k *kong.Context) error {
-		c.settle()
-		e := &env{ctx: ctx, out: out, err: errw, global: &c.globals, command: program.Path(k.Selected())}
-		e.ctx = warning.WithReceiver(ctx, func(w string) { fmt.Fprintf(e.err, "Warning: %s\n", printable(e.secrets.Hide(w))) })
-		e.ctx = effect.WithReceiver(e.ctx, &e.written)
-		e.secrets.StoredUnit = e.storedUnit
-		e.useLogin(k.Command())
-		defer showElapsed(e, e.command)()
-		err := k.Run(e, &agentcmd.Env{Ctx: ctx, Out: out, Globals: &c.Globals})
-		err = explainOldManager(e, err)
+		c.Settle()
+		e := &cli.Env{Ctx: ctx, Out: out, Err: errw, Global: &c.Globals, Command: program.Path(k.Selected())}
+		e.Ctx = warning.WithReceiver(ctx, func(w string) { fmt.Fprintf(e.Err, "Warning: %s\n", cli.Printable(e.Secrets.Hide(w))) })
+		e.Ctx = effect.WithReceiver(e.Ctx, &e.Written)
+		e.Secrets.StoredUnit = e.StoredUnit
+		e.UseLogin(k.Command())
+		defer showElapsed(e, e.Command)()
+		err := k.Run(e, &agentcmd.Env{Ctx: ctx, Out: out, Globals: &c.Globals.Globals})
+		err = cli.ExplainOldManager(e, err)
 		// Exit code 5 promises that nothing was changed.
-		if code := futago.CodeOf(err); (code == futago.CodeUnavailable || code == futago.CodeNotLeader) && slices.ContainsFunc(e.clients, cutOff) {
+		if code := futago.CodeOf(err); (code == futago.CodeUnavailable || code == futago.CodeNotLeader) && slices.ContainsFunc(e.Clients, cli.CutOff) {
 			err = futago.Errorf(futago.CodeUnknown, "the command partially took effect").Wrap(err)
 		}
-		return e.secrets.HideError(ofCommand(k, e.login.explain(suggestName(e, k, err))))
+		return e.Secrets.HideError(ofCommand(k, e.Login.Explain(suggestName(e, k, err))))
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"strings"
 
+	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/docs"
 	"github.com/futago/futago/internal/site/manual"
 	"github.com/futago/futago/internal/text/lazy"
@@ -58,10 +59,10 @@ func manualTopics() []string {
 const shownHits = 8
 
 // printHits prints the sections of the manual that have some words, each with the command that shows its page.
-func printHits(e *env, words string) {
+func printHits(e *cli.Env, words string) {
 	hits := manual.Search(words)
 	for _, hit := range hits[:min(len(hits), shownHits)] {
 		page, _, _ := strings.Cut(strings.TrimPrefix(hit.URL, manual.Path+"/"), "#")
-		fmt.Fprintf(e.out, "%s (futago help --manual %s)\n%s\n", cmp.Or(hit.Heading, hit.Page), page, wrap(hit.Excerpt, "    "))
+		fmt.Fprintf(e.Out, "%s (futago help --manual %s)\n%s\n", cmp.Or(hit.Heading, hit.Page), page, cli.Wrap(hit.Excerpt, "    "))
 	}
 }

@@ -54,7 +54,7 @@ func TestCommandsOfTheManualParse(t *testing.T) {
 		}
 		for _, args := range manualCommands(string(text)) {
 			var problem strings.Builder
-			l := program.Line{Args: args, Out: io.Discard, Err: &problem, Grammar: &cli{}, Vars: vars()}
+			l := program.Line{Args: args, Out: io.Discard, Err: &problem, Grammar: &grammar{}, Vars: vars()}
 			code := program.Run(t.Context(), l, func(*kong.Context) error { return nil })
 			if code != program.ExitOK && !strings.Contains(problem.String(), "no such file") {
 				t.Errorf("%s: futago %s: %s", filepath.Base(page), strings.Join(args, " "), &problem)

@@ -57,7 +57,7 @@ func codeCell(s string) string {
 }
 
 func cliReference(t *testing.T) string {
-	k, err := kong.New(&cli{}, kong.Name("futago"), kong.Vars(vars()))
+	k, err := kong.New(&grammar{}, kong.Name("futago"), kong.Vars(vars()))
 	if err != nil {
 		t.Fatal(err)
 	}

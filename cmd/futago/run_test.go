@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
@@ -215,7 +216,7 @@ func TestRun_Doubt(t *testing.T) {
 		t.Errorf("ordered %v", f.orders)
 	}
 	began := time.Now()
-	if code := run(t.Context(), []string{"run", "--api", "127.0.0.1:1", "well", "--", "x"}, io.Discard, io.Discard); code != program.ExitUnavailable || time.Since(began) > orderPatience {
+	if code := run(t.Context(), []string{"run", "--api", "127.0.0.1:1", "well", "--", "x"}, io.Discard, io.Discard); code != program.ExitUnavailable || time.Since(began) > cli.OrderPatience {
 		t.Errorf("exit code %d after %s where nobody listens", code, time.Since(began))
 	}
 }

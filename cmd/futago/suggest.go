@@ -8,25 +8,26 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/human"
 )
 
 // suggestName advises a similar name if a command found nothing, and was given a name that is not
 // among those that the shell would complete there.
-func suggestName(e *env, k *kong.Context, err error) error {
+func suggestName(e *cli.Env, k *kong.Context, err error) error {
 	refusal, ok := errors.AsType[*futago.Error](err)
 	command := k.Selected()
-	if !ok || refusal.Code != futago.CodeNotFound || len(e.clients) == 0 {
+	if !ok || refusal.Code != futago.CodeNotFound || len(e.Clients) == 0 {
 		return err
 	}
 	meant := ""
 	if len(command.Positional) > 0 {
-		meant = nearestName(e, command.Positional[0], argumentNames(command))
+		meant = nearestName(e, command.Positional[0], cli.ArgumentNames(command))
 	}
 	for _, f := range command.Flags {
 		if meant == "" {
-			meant = nearestName(e, f.Value, flagNames[f.Name])
+			meant = nearestName(e, f.Value, cli.FlagNames[f.Name])
 		}
 	}
 	if meant != "" {
@@ -36,7 +37,7 @@ func suggestName(e *env, k *kong.Context, err error) error {
 }
 
 // nearestName returns what a value probably misspells. words are those of its completion.
-func nearestName(e *env, v *kong.Value, words string) string {
+func nearestName(e *cli.Env, v *kong.Value, words string) string {
 	typed := wordsOfValue(v.Target)
 	if len(typed) == 0 {
 		return ""
@@ -48,8 +49,8 @@ func nearestName(e *env, v *kong.Value, words string) string {
 			known = append(known, word)
 			continue
 		}
-		objects, _ := objectsIn(e, collection) // without them, there is no suggestion
-		known = append(known, namesOfObjects(objects)...)
+		objects, _ := cli.ObjectsIn(e, collection) // without them, there is no suggestion
+		known = append(known, cli.NamesOfObjects(objects)...)
 	}
 	for _, name := range typed {
 		if !slices.Contains(known, name) {
@@ -61,9 +62,9 @@ func nearestName(e *env, v *kong.Value, words string) string {
 
 // wordsOfValue returns the texts of an argument or flag.
 func wordsOfValue(v reflect.Value) (words []string) {
-	list, ok := reflect.TypeAssert[nodeList](v)
+	list, ok := reflect.TypeAssert[cli.NodeList](v)
 	if ok {
-		v = reflect.ValueOf(list.ids)
+		v = reflect.ValueOf(list.IDs)
 	}
 	if v.Kind() == reflect.String && v.Len() > 0 {
 		return []string{v.String()}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
@@ -179,7 +180,7 @@ func leafCommands(n *kong.Node, above string) (list []string) {
 
 // kindOfNoun returns the kind of a top-level command, or nil.
 func kindOfNoun(noun string) resource.Kind {
-	return kindNamed(cmp.Or(map[string]string{"oidc": "oidc-providers", "retention": "retention-policies"}[noun], noun))
+	return cli.KindNamed(cmp.Or(map[string]string{"oidc": "oidc-providers", "retention": "retention-policies"}[noun], noun))
 }
 
 // argumentsOf returns the arguments of a command that writes, and the object that it would read.
@@ -213,7 +214,7 @@ func argumentsOf(t *testing.T, command string) (arguments, object string, known 
 // TestEachCommandWritesOnce counts the write requests of every command. One that writes back what it
 // has read must name the revision.
 func TestEachCommandWritesOnce(t *testing.T) {
-	k, err := kong.New(&cli{}, kong.Vars(vars()))
+	k, err := kong.New(&grammar{}, kong.Vars(vars()))
 	if err != nil {
 		t.Fatal(err)
 	}

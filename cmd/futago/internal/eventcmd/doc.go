@@ -1,0 +1,2 @@
+// Package eventcmd has the commands for events and the settings of their intake.
+package eventcmd

@@ -1,0 +1,90 @@
+package eventcmd
+
+import (
+	"encoding/csv"
+	"fmt"
+	"slices"
+	"text/tabwriter"
+
+	"github.com/futago/futago/cmd/futago/internal/cli"
+	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/event/trapview"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource/warning"
+)
+
+// export writes every event of a search, oldest first. It ends with the newest at its start.
+func (c *EventsCmd) export(e *cli.Env, q futago.EventQuery) error {
+	cl, err := e.Client()
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	explainMisses(e, cl, q, false)
+	if q.Before == 0 {
+		newest, err := cl.Events(warning.Ignore(e.Ctx), futago.EventQuery{Limit: 1})
+		if err != nil {
+			return err
+		}
+		q.Before = slices.Max(append(eventIDs(newest.Events), newest.Next)) + 1
+	}
+	q.Ascending, q.Limit = true, futago.MaxPage
+	for ctx := e.Ctx; ; ctx = warning.Ignore(e.Ctx) { // each page has the same warnings
+		page, err := cl.Events(ctx, q)
+		if err == nil {
+			err = c.writePage(e, cl, page.Events, q.After == 0)
+		}
+		if err != nil && q.After > 0 {
+			return fmt.Errorf("the output is incomplete, and ends with event %d: %w", q.After, err)
+		}
+		if err != nil || page.Next == 0 {
+			return err
+		}
+		q.After = page.Next
+	}
+}
+
+func (c *EventsCmd) writePage(e *cli.Env, cl *client.Client, events []futago.Event, isFirst bool) error {
+	if !c.CSV && e.Global.Output == "json" {
+		for i := range events {
+			if err := cli.PrintRecord(e, events[i]); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	noted := events
+	if c.CSV { // it has no confirmations
+		noted = slices.DeleteFunc(slices.Clone(events), func(ev futago.Event) bool { return ev.Trap.SNMP == nil })
+	}
+	notes, err := fetchNotes(e, cl, eventIDs(noted)...)
+	if err != nil {
+		return err
+	}
+	if c.CSV {
+		return writeEventsCSV(e, events, notes, isFirst)
+	}
+	t := tabwriter.NewWriter(e.Out, 0, 8, 2, ' ', 0)
+	if isFirst {
+		eventHeader(t)
+	}
+	for i := range events {
+		applyNote(&events[i].Trap, notes[events[i].ID])
+		eventRow(t, events[i])
+	}
+	return t.Flush()
+}
+
+func writeEventsCSV(e *cli.Env, events []futago.Event, notes map[uint64]eventnote.View, isFirst bool) error {
+	if isFirst {
+		fmt.Fprint(e.Out, trapview.CSVHeader)
+	}
+	rows := make([][]string, len(events))
+	for i := range events {
+		rows[i] = trapview.CSVRow(&events[i], notes[events[i].ID].Named)
+	}
+	out := csv.NewWriter(e.Out)
+	out.UseCRLF = true
+	return out.WriteAll(rows)
+}

@@ -1,0 +1,2 @@
+// Package metriccmd has the commands for queries, series, reports and displays.
+package metriccmd

@@ -1,0 +1,2 @@
+// Package monitorcmd has the commands for monitors, templates, devices and discovery.
+package monitorcmd

@@ -1,0 +1,2 @@
+// Package nodecmd has the commands for nodes and scopes.
+package nodecmd

@@ -1,0 +1,2 @@
+// Package recoverycmd has the commands for backups, retention and the repair of a host.
+package recoverycmd

@@ -1,0 +1,181 @@
+package recoverycmd
+
+import (
+	"bufio"
+	"fmt"
+	"os"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/futago/futago/cmd/futago/internal/cli"
+	"github.com/futago/futago/cmd/futago/internal/hostconfig"
+	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/failover/host"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
+	"github.com/futago/futago/internal/recovery/backup"
+	losthistory "github.com/futago/futago/internal/replica/lost"
+)
+
+type RestoreCmd struct {
+	File string `arg:"" help:"Backup file from futago backup." type:"existingfile" placeholder:"FILE"`
+	hostconfig.Placement
+	PassphraseFlag
+	hostconfig.RegisterFlags
+	Witness   string `help:"Use a different register: a witness invitation or a directory on a share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR" xor:"vote"`
+	Third     bool   `help:"The third vote is a third manager now, which joins later with futago join." xor:"vote"`
+	NewKeys   bool   `help:"Generate new keys instead of using the backup's. All secrets and the enrolment of agents are lost."`
+	DryRun    bool   `help:"Read and check everything, and change nothing."`
+	Unchecked bool   `help:"Skip row checks, to restore a damaged backup as a last resort."`
+	Yes       bool   `help:"Do not ask for confirmation."`
+}
+
+// Help says when, and shows the steps.
+func (*RestoreCmd) Help() string {
+	return "Use this only if both managers are lost. If one survives, join the other host to it (futago token join). " +
+		"The managers of the old cluster must not run again; see futago help --manual backup.\n\n" + cli.Examples(
+		"hostA#  futago restore plant1.tar.gz --cluster hostA:7701 --dry-run",
+		"hostA#  futago restore plant1.tar.gz --cluster hostA:7701",
+		"hostA#  futago controller",
+		"hostA#  futago token join --member b       then futago join on the other host",
+	)
+}
+
+// Run shows what the backup holds before it asks.
+func (c *RestoreCmd) Run(e *cli.Env) error {
+	cfg, err := c.configuration(e)
+	if err != nil {
+		return err
+	}
+	f, r, err := openBackup(e, c.File)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	m := r.Manifest()
+	passphrase, err := c.passphrase(e, r)
+	if err != nil {
+		return err
+	}
+	if passphrase == "" {
+		fmt.Fprint(e.Err, lostWithoutKeys+"\n")
+	}
+	o := manager.RestoreOptions{
+		Config: cfg, Addresses: c.Addresses(cfg), Backup: r, Passphrase: passphrase,
+		Unchecked: c.Unchecked, Now: time.Now(), Logger: e.Global.Logger(),
+	}
+	switch {
+	case c.Third:
+		o.ThirdVote = member.ThirdVoteManager
+	case c.Witness != "":
+		choice, _, err := c.Choose(e, c.Witness, func() (string, error) { return m.ClusterName, nil })
+		if err != nil {
+			return err
+		}
+		o.ThirdVote, o.Register = member.ThirdVoteRegister, choice.Encode()
+	}
+	warnOfRenaming(e, cfg)
+	if c.DryRun {
+		if err := manager.CheckRestore(e.Ctx, o); err != nil {
+			return err
+		}
+		return e.Print(m, func(t *tabwriter.Writer) {
+			showBackup(t, m)
+			cli.Row(t, "Dry run", "it can be restored into "+cfg.DataDir+"; nothing was changed")
+			showDecisions(t, restoreDecisions(m))
+		})
+	}
+	o.Confirm = func() error { return c.confirm(e, m) }
+	var devices []string
+	o.NoteDevice = func(name string) { devices = append(devices, name) }
+	n, err := manager.Restore(e.Ctx, o)
+	if err != nil {
+		return err
+	}
+	dir := hostconfig.DirFlag(cfg)
+	fmt.Fprintf(e.Out, `Manager a of cluster %q was created in %s, with the history up to entry %d.
+
+Next:
+  futago controller%s
+  futago token join --member b%s         the token for futago join on the other host
+`, m.ClusterName, cfg.DataDir, m.Entry, c.Flag(), dir)
+	if n.ThirdVote == member.ThirdVoteManager {
+		fmt.Fprintf(e.Out, "  futago token join --member w%s         the token for the third host; nothing is written before b or w has joined\n", dir)
+	}
+	for _, name := range devices {
+		fmt.Fprintf(e.Out, "  futago fence-device edit %s%s         unused until you check which host it controls, and remove the line restored\n", cli.Printable(name), dir)
+	}
+	if passphrase == "" {
+		fmt.Fprintf(e.Out, "  futago status%s         the objects whose secrets are lost: set them again, channels first, and enrol the agents again\n", dir)
+	}
+	return nil
+}
+
+// warnOfRenaming warns on a host that has run failover groups as b, because a restored manager is always a.
+func warnOfRenaming(e *cli.Env, cfg config.Config) {
+	s, err := host.Read(cfg.Groups.RunDir)
+	switch {
+	case futago.CodeOf(err) == futago.CodeNotFound: // none has run since the boot
+		return
+	case err != nil:
+		fmt.Fprintf(e.Err, "Warning: cannot tell whether this host serves failover groups as host b: %v. ", err)
+	case s.Host == futago.MemberB && len(s.Groups) > 0:
+		fmt.Fprint(e.Err, "Warning: this host serves failover groups as host b. ")
+	default:
+		return
+	}
+	fmt.Fprint(e.Err, "It becomes host a. Restore on host a if you can. "+
+		"Otherwise restart futago-groups here afterwards, which stops the other host's groups unless they are held.\n\n")
+}
+
+// restoreDecisions lists what a restore leaves to the operator. An old backup does not say what it holds.
+func restoreDecisions(m backup.Manifest) []string {
+	if m.Decisions == nil {
+		return losthistory.Decisions(nil, true)
+	}
+	return m.Decisions
+}
+
+// configuration writes none in a dry run.
+func (c *RestoreCmd) configuration(e *cli.Env) (config.Config, error) {
+	if _, err := os.Stat(c.Config); err != nil && c.DryRun {
+		cfg := config.Default()
+		cfg.DataDir = e.Global.Dir
+		return cfg, nil
+	}
+	return c.LoadOrCreate(e)
+}
+
+// passphrase wants one when there are keys to open, unless the operator does
+// without them.
+func (c *RestoreCmd) passphrase(e *cli.Env, r *backup.Reader) (string, error) {
+	if !r.Manifest().Keys || c.NewKeys {
+		return "", nil
+	}
+	p, err := c.readFor(e, r, "Passphrase of the backup: ")
+	if err == nil && p == "" {
+		err = futago.Errorf(futago.CodeInvalid, "the backup contains the cluster's keys, but no passphrase was given").
+			WithAction("give --passphrase-file, or --new-keys to do without them: all secrets must then be set again, agents enrolled again, and clients need the new CA certificate")
+	}
+	return p, err
+}
+
+func (c *RestoreCmd) confirm(e *cli.Env, m backup.Manifest) error {
+	t := tabwriter.NewWriter(e.Err, 0, 8, 2, ' ', 0)
+	showBackup(t, m)
+	showDecisions(t, restoreDecisions(m))
+	if err := t.Flush(); err != nil || c.Yes {
+		return err
+	}
+	fmt.Fprintf(e.Err, `
+Everything that cluster %q recorded after that is lost with its hosts. You confirm that none of its managers
+is running, and that none will be restarted with its old data directory.
+
+Name of the cluster, to continue: `, m.ClusterName)
+	if line, _ := bufio.NewReader(os.Stdin).ReadString('\n'); strings.TrimSpace(line) != m.ClusterName {
+		return futago.Errorf(futago.CodeInvalid, "nothing was changed")
+	}
+	return nil
+}

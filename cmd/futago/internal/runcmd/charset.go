@@ -1,0 +1,59 @@
+package runcmd
+
+import (
+	"net/url"
+	"slices"
+	"sync"
+	"unicode/utf8"
+
+	"github.com/futago/futago/cmd/futago/internal/cli"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/charset"
+)
+
+// RunPen returns a writer that displays a run's output in its node's character set.
+func RunPen(e *cli.Env, out *paper, run, prefix string) *pen {
+	p := out.pen(prefix)
+	p.charset = sync.OnceValue(func() string {
+		c, err := e.Client()
+		if err != nil {
+			return ""
+		}
+		defer c.Close()
+		_, id := futago.CutRunName(run)
+		var node futago.Node
+		_ = c.Get(e.Ctx, cli.NodesPath+"/"+url.PathEscape(string(id)), nil, &node) // without the node, output is read as UTF-8
+		return charset.OfNode(node.Variables)
+	})
+	return p
+}
+
+// converts reports whether b needs the node's character set. UTF-8 output costs no request.
+func (p *pen) converts(b []byte) bool {
+	return p.charset != nil && !utf8.Valid(b) && p.charset() != ""
+}
+
+func (p *pen) decode(b []byte) string {
+	if !p.converts(b) {
+		return string(b)
+	}
+	text, _ := charset.Decode(b, p.charset())
+	return text
+}
+
+// complete returns how much of b can be written without splitting a character.
+func (p *pen) complete(b []byte) int {
+	n := ready(b, p.prefix != "")
+	if !p.converts(b) {
+		return n
+	}
+	for i, c := range slices.Backward(b[:n]) {
+		if c < 0x40 { // never part of a multi-byte character
+			return i + 1
+		}
+	}
+	if n < maxLine {
+		return 0
+	}
+	return n
+}
