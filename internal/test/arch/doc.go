@@ -1,0 +1,2 @@
+// Package arch tests the rules of docs/architecture.md: the layout, the order of imports, and a deterministic apply.
+package arch
