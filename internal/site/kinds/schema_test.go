@@ -146,11 +146,11 @@ func (c colour) MinVersion() clusterversion.Version {
 type sample struct {
 	Name     string `json:"name"`
 	Colour   colour `json:"colour,omitempty" enum:"red,green,blue"`
-	Gated    int    `json:"gated,omitzero" since:"8"`
-	Always   int    `json:"always" since:"8"`
-	Stale    int    `json:"stale,omitzero" since:"7"`
+	Gated    int    `json:"gated,omitzero" since:"9"`
+	Always   int    `json:"always" since:"9"`
+	Stale    int    `json:"stale,omitzero" since:"8"`
 	Untagged []struct {
-		Inner int `json:"inner,omitzero" since:"8"`
+		Inner int `json:"inner,omitzero" since:"9"`
 	} `json:"untagged,omitzero"`
 }
 
