@@ -293,13 +293,17 @@ func TestFormErrorsAreTranslated(t *testing.T) {
 		}
 	}
 	validates := func(name string, _ []byte) bool { return strings.Contains(strings.ToLower(name), "valid") }
-	for _, pattern := range []string{"*.go", "internal/*/*.go", "internal/*/*/*.go"} {
-		eachText(t, pattern, validates, check)
+	for _, pattern := range []string{"internal/*/*.go", "internal/*/*/*.go"} {
+		eachText(t, pattern, validates, func(file, text string) {
+			if !strings.HasPrefix(file, "internal/config/") { // no form edits a host's file
+				check(file, text)
+			}
+		})
 	}
 	refuses := func(_ string, code []byte) bool {
 		return strings.Contains(string(code), "invalid") || strings.Contains(string(code), "CodeInvalid")
 	}
-	for _, pattern := range []string{"*check.go", "calendar/*.go", "triggers/*.go", "repository/*.go"} {
+	for _, pattern := range []string{"internal/futago/*check.go", "internal/calendar/*.go", "internal/job/trigger/*.go", "internal/node/*.go"} {
 		eachText(t, pattern, refuses, check)
 	}
 	remark := regexp.MustCompile(`^(have|are|answered|stay|get|show) `)

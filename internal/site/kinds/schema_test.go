@@ -170,7 +170,7 @@ func TestSchema_FindsFaults(t *testing.T) {
 func TestBatchNeedsItsObjectsVersion(t *testing.T) {
 	c := resource.Catalog{Kinds: []resource.Kind{samples}, Reader: &recordtest.Memory{}}
 	for doc, want := range map[string]clusterversion.Version{
-		`{"name":"a"}`: 7, `{"name":"a","gated":1}`: 8, `{"name":"a","colour":"green"}`: 8, `{"name":"a","untagged":[{},{"inner":1}]}`: 8,
+		`{"name":"a"}`: 8, `{"name":"a","gated":1}`: 9, `{"name":"a","colour":"green"}`: 9, `{"name":"a","untagged":[{},{"inner":1}]}`: 9,
 	} {
 		b, _, err := c.Plan(t.Context(), samples, resource.Change{Set: []json.RawMessage{[]byte(doc)}})
 		if got := clusterversion.Needed(b); err != nil || got != want {
@@ -178,7 +178,7 @@ func TestBatchNeedsItsObjectsVersion(t *testing.T) {
 		}
 	}
 	var b record.Batch
-	if err := samples.Records().Put(&b, "a", sample{Gated: 1}); err != nil || clusterversion.Needed(b) != 8 {
+	if err := samples.Records().Put(&b, "a", sample{Gated: 1}); err != nil || clusterversion.Needed(b) != 9 {
 		t.Errorf("a task's document needs %d: %v", clusterversion.Needed(b), err)
 	}
 }

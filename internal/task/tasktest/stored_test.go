@@ -75,9 +75,11 @@ func upgradeWhole(t *testing.T, stored replicatest.Stored, version clusterversio
 			wantEditedTemplates(s)
 			wantPairAndHeldSession(s)
 		}
-		if version >= clusterversion.V7 {
+		if version == clusterversion.V7 {
 			wantExemptedNode(s)
 			wantSharedScope(s)
+		}
+		if version >= clusterversion.V7 {
 			wantAlertsOfPort(s)
 			wantFoundVariable(s)
 		}

@@ -34,7 +34,7 @@ func groupsConfig(e *cli.Env, flag string) (config.Config, error) {
 }
 
 // serveNode runs the groups of a pair's node.
-func (c *groupsServeCmd) serveNode(e *cli.Env) error {
+func (c *GroupsServeCmd) serveNode(e *cli.Env) error {
 	settings, err := nodehost.Load(hostconfig.NodeConfigPath(c.Config))
 	if err != nil {
 		return err

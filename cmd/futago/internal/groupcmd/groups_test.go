@@ -2,9 +2,6 @@ package groupcmd
 
 import (
 	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -12,20 +9,6 @@ import (
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/futago"
 )
-
-func TestGroupGuardUsesTheServicesDirectory(t *testing.T) {
-	g := cli.Globals{Dir: t.TempDir()}
-	g.LogLevel = "info"
-	c := groupsServeCmd{Config: filepath.Join(g.Dir, "futago.toml")}
-	if err := os.WriteFile(c.Config, fmt.Appendf(nil, "data_dir = %q\n[groups]\nrun_dir = %[1]q\n", g.Dir), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	guard := exec.CommandContext(t.Context(), "futago", c.guardArgs(&g)...)
-	guard.Env = append(os.Environ(), "FUTAGO_DIR="+t.TempDir())
-	if out, err := guard.CombinedOutput(); err != nil {
-		t.Errorf("%v: %s", err, out)
-	}
-}
 
 func TestReachedHost(t *testing.T) {
 	for w, want := range map[futago.GroupWord]string{

@@ -36,21 +36,21 @@ type groupsOnHost struct {
 	Enable  groupsEnableCmd  `cmd:"" help:"Let this enrolled host run the failover groups of its pair."`
 	Disable groupsDisableCmd `cmd:"" help:"Stop this node's groups, and accept none any more."`
 	Host    groupsHostCmd    `cmd:"" help:"Show what runs on this host, even if no manager answers."`
-	Serve   groupsServeCmd   `cmd:"" help:"Run the failover groups that the leader assigns to this host."`
+	Serve   GroupsServeCmd   `cmd:"" help:"Run the failover groups that the leader assigns to this host."`
 	Guard   groupsGuardCmd   `cmd:"" hidden:"" help:"Stop the groups if their main process fails to."`
 }
 
-type groupsServeCmd struct {
+type GroupsServeCmd struct {
 	Config string `help:"Configuration file." default:"${config}" type:"path"`
 }
 
 // Help tells who starts it.
-func (*groupsServeCmd) Help() string {
+func (*GroupsServeCmd) Help() string {
 	return "It is the service futago-groups, which systemd starts on each manager's host, and on a node after futago groups enable."
 }
 
 // Run serves until a signal ends it.
-func (c *groupsServeCmd) Run(e *cli.Env) error {
+func (c *GroupsServeCmd) Run(e *cli.Env) error {
 	memlimit.Set(memlimit.Agent)
 	runstate.Prioritize()
 	if hostconfig.IsNode(c.Config) {
@@ -79,7 +79,7 @@ func (c *groupsServeCmd) Run(e *cli.Env) error {
 }
 
 // serve runs the groups of a manager's host or of a node.
-func (c *groupsServeCmd) serve(e *cli.Env, o host.Options, cfg *config.Config, guests reportGuests) error {
+func (c *GroupsServeCmd) serve(e *cli.Env, o host.Options, cfg *config.Config, guests reportGuests) error {
 	n, err := notify.New()
 	if err != nil {
 		return err
@@ -89,7 +89,7 @@ func (c *groupsServeCmd) serve(e *cli.Env, o host.Options, cfg *config.Config, g
 		if err != nil {
 			exe = "/proc/self/exe"
 		}
-		cmd := exec.Command(exe, c.guardArgs(e.Global)...) //nolint:noctx // it outlives this process
+		cmd := exec.Command(exe, c.GuardArgs(e.Global)...) //nolint:noctx // it outlives this process
 		cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 		cmd.Env = append(os.Environ(), guardEnvironment(cfg))
 		return cmd
@@ -99,8 +99,8 @@ func (c *groupsServeCmd) serve(e *cli.Env, o host.Options, cfg *config.Config, g
 	return host.Serve(ctx, o, n)
 }
 
-// guardArgs repeats --dir, because the guard inherits a FUTAGO_DIR that the flag may have overridden.
-func (c *groupsServeCmd) guardArgs(g *cli.Globals) []string {
+// GuardArgs repeats --dir, because the guard inherits a FUTAGO_DIR that the flag may have overridden.
+func (c *GroupsServeCmd) GuardArgs(g *cli.Globals) []string {
 	args := []string{"groups", "guard", "--config", c.Config, "--dir", g.Dir, "--log-level", g.LogLevel}
 	if g.LogJSON {
 		args = append(args, "--log-json")

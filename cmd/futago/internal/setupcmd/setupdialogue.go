@@ -203,9 +203,9 @@ func (c *SetupCmd) askNetwork(p *prompter) {
 			return h.CheckValues()
 		})
 		h.DNS = dns
-		askList(p, "Name servers", &h.DNS, netip.ParseAddr, h.Validate)
+		askList(p, "Name servers", &h.DNS, netip.ParseAddr, h.CheckValues)
 	}
-	askList(p, "Time servers to use instead of the system's", &h.NTP, verbatim, h.Validate)
+	askList(p, "Time servers to use instead of the system's", &h.NTP, verbatim, h.CheckValues)
 }
 
 func (c *SetupCmd) askAdmin(p *prompter) {

@@ -64,7 +64,7 @@ const (
 	//     The monitor switch-ports and the rule standard-link each have an alert for that port;
 	//   - an open session of unit dump (a, ask, c), in which a found FILE=shop.sql, and ask waits for its approval.
 	StoredV7 Stored = "0.7.0"
-	// StoredV8 is at cluster version 8. It has all that, but the template nginx has left the site's scope alone.
+	// StoredV8 is at cluster version 8. It has all that, but h3 is not exempt, and the template nginx has left the site's scope alone.
 	// It also has a use of the template shop on db1 with the name "second" and port=12.
 	StoredV8 Stored = "0.8.0"
 )
