@@ -91,12 +91,16 @@ func (l foundingLog) StoreLog(first *raft.Log) error {
 	return l.StoreLogs(entries)
 }
 
-// AwaitFounding waits until this member has applied the founding entries. Until then its database is
-// empty and at cluster version 1, which is not a state of the cluster. The error is CodeUnavailable.
+// AwaitFounding waits until this member's database has a state that today's code reads: that after the
+// founding entries, or for an earlier release's data that at [clusterversion.Floor]. The error is CodeUnavailable.
 func (n *Node) AwaitFounding(ctx context.Context) error {
-	for n.machine.Applied().Index < lastFoundingIndex {
+	for {
+		isCurrent := n.machine.Version() >= clusterversion.Floor
+		if isCurrent && n.machine.Applied().Index >= lastFoundingIndex {
+			return nil
+		}
 		// The log may have fewer founding entries, but the first commit covers all that it has.
-		if commit := n.raft.CommitIndex(); commit > 0 {
+		if commit := n.raft.CommitIndex(); isCurrent && commit > 0 {
 			return n.awaitApplied(ctx, commit)
 		}
 		select {
@@ -107,5 +111,4 @@ func (n *Node) AwaitFounding(ctx context.Context) error {
 			return futago.Errorf(futago.CodeUnavailable, "this member is stopping")
 		}
 	}
-	return nil
 }

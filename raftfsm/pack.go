@@ -3,7 +3,6 @@ package raftfsm
 import (
 	"sync"
 
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
@@ -37,7 +36,7 @@ type waitingProposal struct {
 
 // submitProposal is submitLocal for an entry whose order among others does not matter.
 func (n *Node) submitProposal(data []byte) *localFuture {
-	if len(data) > packBytes/8 || !machine.Packable(command.Type(data[0])) || n.machine.Version() < clusterversion.V3 {
+	if len(data) > packBytes/8 || !machine.Packable(command.Type(data[0])) {
 		return n.submitLocal(data, nil)
 	}
 	return n.packer.add(data)

@@ -140,7 +140,7 @@ func (n *Node) leadsIn(term uint64) bool {
 func (n *Node) establish(ctx context.Context, term uint64) {
 	r := n.contacts.won(term, time.Now())
 	n.reign.Store(&r)
-	if !n.awaitOwnTerm(ctx, term) {
+	if !n.awaitOwnTerm(ctx, term) || !n.raiseToFloor(ctx, term) {
 		return // there are news in the leader channel
 	}
 	acts := r

@@ -2,15 +2,12 @@ package raftfsm
 
 import (
 	"context"
-	"slices"
 	"sync"
 
 	"github.com/futago/futago/internal/cluster/link"
 	"github.com/futago/futago/internal/event/pairing"
-	"github.com/futago/futago/internal/event/trapblock"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/intake/stream"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -53,27 +50,11 @@ func (n *Node) SubmitBatch(b *command.TrapBatch) *stream.Future {
 	return f
 }
 
-// omitBodies shrinks the bodies that are expected to pair. Pairing needs a stub of each at
-// cluster version 2, and later its claim.
+// omitBodies replaces the bodies that are expected to pair with their claims.
 func (n *Node) omitBodies(b *command.TrapBatch) {
-	version := n.machine.Version()
-	if version >= clusterversion.V3 {
-		pairing.AddClaims(b)
-		n.compactor.Compact(n.raft.CurrentTerm(), b)
-		pairing.Frame(b)
-		return
-	}
-	b.Block = trapblock.Batch{}
-	var bodies []command.Body
-	if version >= clusterversion.V2 {
-		bodies = slices.Clone(b.Bodies)
-	}
+	pairing.AddClaims(b)
 	n.compactor.Compact(n.raft.CurrentTerm(), b)
-	for i := range bodies {
-		if b.Bodies[i].Trap == nil {
-			b.Bodies[i].Trap = pairing.Stub(bodies[i].Trap)
-		}
-	}
+	pairing.Frame(b)
 }
 
 // serveTraps answers the hosts' trap streams until ctx ends or the link closes.

@@ -25,13 +25,29 @@ func (n *Node) admit(ctx context.Context, p command.Proposal) error {
 	if have == clusterversion.Supported {
 		return nil
 	}
-	if have < clusterversion.V4 {
-		command.DropFacts(p)
-	}
 	if need := clusterversion.Needed(p); need > have {
 		return n.raiseVersion(ctx, need)
 	}
 	return nil
+}
+
+// raiseToFloor brings the data of an earlier release to [clusterversion.Floor], before this member acts
+// as the leader of term. Its manager has opened the replica only after every member proved to support that.
+func (n *Node) raiseToFloor(ctx context.Context, term uint64) bool {
+	for n.machine.Version() < clusterversion.Floor {
+		if ctx.Err() != nil || !n.leadsIn(term) {
+			return false
+		}
+		p := command.Of(entry.RaiseVersion{To: clusterversion.Floor})
+		n.stamp(p)
+		attempt, cancel := context.WithTimeout(ctx, versionInterval)
+		if _, err := n.propose(attempt, p); err != nil {
+			n.log.Warn("cluster version not raised", "err", err)
+			<-attempt.Done()
+		}
+		cancel()
+	}
+	return true
 }
 
 // followVersions raises the cluster version once this member leads and all
@@ -108,7 +124,7 @@ func (n *Node) checkUpgraded(ctx context.Context, id futago.MemberID, need clust
 		return 0, futago.Errorf(futago.CodeIncompatible, needs+"is not running or not reachable", need, id).
 			WithAction("upgrade manager %s and start it, then repeat the change", id)
 	case h.Supports < need:
-		return 0, futago.Errorf(futago.CodeIncompatible, needs+"supports only version %d", need, id, max(h.Supports, clusterversion.V1)).
+		return 0, futago.Errorf(futago.CodeIncompatible, needs+"supports only version %d", need, id, h.Supports).
 			WithAction("upgrade manager %s, then repeat the change", id)
 	default:
 		return h.Supports, nil

@@ -291,16 +291,21 @@ func (tx *Tx) PutRule(r Rule) error {
 
 // State returns what [Tx.PutState] stored under a name, nil when it did not.
 func (s *Store) State(ctx context.Context, name string) (value []byte, err error) {
-	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
-		_, err := c.One(ctx, func(r litedb.Row) error {
-			value = r.Bytes(0)
-			if docSum("state", name, value) != r.Int(1) {
-				return litedb.Corrupt(c.Path(), "state %q in %s fails its checksum", name, c.Path())
-			}
-			return nil
-		}, "SELECT value, sum FROM state WHERE name = ?", name)
+	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) (err error) {
+		value, err = readState(ctx, c, name)
 		return err
 	})
+	return value, err
+}
+
+func readState(ctx context.Context, c *litedb.Conn, name string) (value []byte, err error) {
+	_, err = c.One(ctx, func(r litedb.Row) error {
+		value = r.Bytes(0)
+		if docSum("state", name, value) != r.Int(1) {
+			return litedb.Corrupt(c.Path(), "state %q in %s fails its checksum", name, c.Path())
+		}
+		return nil
+	}, "SELECT value, sum FROM state WHERE name = ?", name)
 	return value, err
 }
 

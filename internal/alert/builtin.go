@@ -58,6 +58,7 @@ var BuiltIn = []string{
 	"job-started",
 	"job-unknown",
 	"job-waiting",
+	"migration-failed",
 	"no-quorum",
 	"oidc-failing",
 	"out-of-memory",

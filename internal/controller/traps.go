@@ -9,7 +9,6 @@ import (
 
 	"github.com/futago/futago/internal/cluster/link"
 	"github.com/futago/futago/internal/config"
-	"github.com/futago/futago/internal/event/trapblock"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/intake/forward"
 	"github.com/futago/futago/internal/intake/stream"
@@ -77,9 +76,6 @@ func (s *sender) submit(ctx context.Context, b *command.TrapBatch) forward.Pendi
 	s.mu.Lock()
 	to, client := s.leader, s.client
 	s.mu.Unlock()
-	if !client.TakesClaims() {
-		b.Block = trapblock.Batch{}
-	}
 	buffer, _ := batchBuffers.Get().(*[]byte)
 	defer batchBuffers.Put(buffer)
 	data, err := command.EncodeBatch(*buffer, b)

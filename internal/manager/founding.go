@@ -6,6 +6,7 @@ import (
 	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/catalog"
+	"github.com/futago/futago/internal/manager/migrate"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -15,7 +16,12 @@ func (m *Manager) initialDocuments() (record.Batch, error) {
 	if err != nil {
 		return record.Batch{}, err
 	}
-	return catalog.Initial(free)
+	b, err := catalog.Initial(free)
+	if err != nil {
+		return b, err
+	}
+	err = migrate.MarkDone(&b)
+	return b, err
 }
 
 // AwaitFounding implements [service.Cluster].

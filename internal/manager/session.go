@@ -279,6 +279,9 @@ func (m *Manager) runSession(ctx context.Context) error {
 	// Opening may take long: taking over a received database, for one.
 	m.absent(ctx, func(ctx context.Context) {
 		if err = m.checkOnly(ctx); err == nil {
+			err = m.awaitFloor(ctx)
+		}
+		if err == nil {
 			s, err = m.openSession(ctx)
 		}
 	})

@@ -5,7 +5,7 @@ import (
 	"github.com/futago/futago/raftfsm/command"
 )
 
-// AddClaims gives claims to a batch from a controller of an earlier release.
+// AddClaims gives claims to a batch that has none. A controller of 0.8.0 begins each connection with such batches.
 func AddClaims(b *command.TrapBatch) {
 	if len(b.Block.Claims) > 0 {
 		return

@@ -8,7 +8,6 @@ import (
 	"io"
 	"net"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/futago/futago/internal/futago"
@@ -46,7 +45,6 @@ type conn struct {
 	net     net.Conn
 	timeout time.Duration
 	done    chan struct{} // closed when reading ended and owed is settled
-	claims  atomic.Bool   // see answer.Claims
 
 	mu     sync.Mutex // guards owed, broken and the read deadline
 	owed   []*Future
@@ -73,14 +71,6 @@ func (t *Client) Submit(ctx context.Context, data []byte) *Future {
 		_ = c.net.Close() // the reader completes f
 	}
 	return f
-}
-
-// TakesClaims reports whether the leader has said, on the current connection, that it reads
-// batches with claims.
-func (t *Client) TakesClaims() bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.conn != nil && t.conn.claims.Load()
 }
 
 // connect returns the connection, dialling where there is none. The caller holds mu.
@@ -142,7 +132,6 @@ func (c *conn) settle() (*Future, error) {
 
 func (c *conn) read(release func() bool) {
 	err := c.readAnswers(bufio.NewReader(c.net))
-	c.claims.Store(false)
 	release()
 	_ = c.net.Close()
 	c.mu.Lock()
@@ -166,7 +155,6 @@ func (c *conn) readAnswers(r io.Reader) error {
 		if err := json.Unmarshal(b, &a); err != nil {
 			return err
 		}
-		c.claims.Store(a.Claims)
 		f, err := c.settle()
 		if f != nil {
 			f.Complete(a.Result, a.Error.Err())

@@ -28,7 +28,7 @@ const maxFrame = command.MaxTrapEncoded + 1<<20
 type answer struct {
 	Result command.BatchResult `json:"result"`
 	Error  *link.Error         `json:"error,omitempty"`
-	// Claims says that the leader reads batches with claims.
+	// Claims is always true. A controller of 0.8.0 sends claims only after it has read that.
 	Claims bool `json:"claims,omitempty"`
 }
 

@@ -26,6 +26,7 @@ import (
 	"github.com/futago/futago/internal/job/server/scheduler"
 	"github.com/futago/futago/internal/job/server/triggerrunner"
 	"github.com/futago/futago/internal/manager/catalog"
+	"github.com/futago/futago/internal/manager/migrate"
 	"github.com/futago/futago/internal/manager/safemode"
 	"github.com/futago/futago/internal/metric/server/history"
 	"github.com/futago/futago/internal/monitoring"
@@ -155,14 +156,17 @@ func (t *Term) Number() uint64 { return t.host.Groups.Term.Term }
 
 // Start runs each task in a goroutine that spawn creates.
 func (t *Term) Start(spawn func(func())) {
-	if !takeover.LosesHistory(t.host.Groups.Takeover) {
-		t.startTasks(spawn)
-		return
-	}
 	spawn(func() {
-		takeover.Record(t.ctx, t.host.Env, t.host.Groups.Takeover)
+		if takeover.LosesHistory(t.host.Groups.Takeover) {
+			takeover.Record(t.ctx, t.host.Env, t.host.Groups.Takeover)
+		}
+		t.migration().Prepare(t.ctx)
 		t.startTasks(spawn)
 	})
+}
+
+func (t *Term) migration() migrate.Runner {
+	return migrate.Runner{Env: t.host.Env, Keys: t.host.Keys, Alerts: t.Alerts, Steps: migrate.Steps}
 }
 
 func (t *Term) startTasks(spawn func(func())) {
@@ -226,6 +230,7 @@ func (t *Term) tasks() []func(context.Context) {
 		return everywhere
 	}
 	return append(everywhere,
+		t.migration().Run,
 		t.Groups.Run,
 		t.Outages.Run,
 		t.Outages.Record,

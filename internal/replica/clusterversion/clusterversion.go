@@ -31,6 +31,9 @@ const (
 	V8 Version = 8
 	// V9 is release 0.9.0.
 	V9 Version = 9
+	// Floor is the lowest version at which a leader works. It first raises an older cluster to it,
+	// so only apply and the sessions of jobs meet earlier ones.
+	Floor = V8
 	// Supported is the highest version that this build can apply.
 	Supported = V9
 )

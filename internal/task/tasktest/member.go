@@ -17,7 +17,6 @@ import (
 	"github.com/futago/futago/internal/manager/clock"
 	"github.com/futago/futago/internal/manager/safemode"
 	"github.com/futago/futago/internal/manager/serve"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
@@ -232,16 +231,9 @@ func (p *process) apply(ctx context.Context, data []byte) (machine.Result, error
 	return result, nil
 }
 
-func (p *process) encode(proposal command.Proposal) ([]byte, error) {
-	if p.replica.Machine.Version() < clusterversion.V4 { // as a Raft node does
-		command.DropFacts(proposal)
-	}
-	return command.Encode(proposal)
-}
-
 // Propose implements task.Raft. As on a real node, it repeats the proposal at whichever member leads.
 func (p *process) Propose(ctx context.Context, proposal command.Proposal) (machine.Result, error) {
-	data, err := p.encode(proposal)
+	data, err := command.Encode(proposal)
 	if err != nil {
 		return machine.Result{}, err
 	}

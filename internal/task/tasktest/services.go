@@ -63,7 +63,7 @@ func (p *process) fetch(ctx context.Context, member futago.MemberID, uri string)
 // proposeFor commits a request. Like a client, it repeats the proposal until its outcome is known.
 func (p *process) proposeFor(_ context.Context, proposal command.Proposal, a service.Actor) error {
 	*proposal.Header() = command.Meta{ID: a.Proposal, At: p.env.Now().UTC(), By: a.Name}
-	data, err := p.encode(proposal)
+	data, err := command.Encode(proposal)
 	if err != nil {
 		return err
 	}

@@ -28,6 +28,7 @@ import (
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/catalog"
+	"github.com/futago/futago/internal/manager/migrate"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
@@ -147,10 +148,10 @@ func eachSeed(t *testing.T, count int, test func(t *testing.T, seed uint64)) {
 // upgraded commits what the log of a new cluster begins with, and then runs the test.
 func upgraded(test func(*Sim)) func(*Sim) {
 	return func(s *Sim) {
-		s.RaiseVersion()
 		documents, err := catalog.Initial(initialFree)
-		s.Must(err)
+		s.Must(errors.Join(err, migrate.MarkDone(&documents)))
 		s.Must(s.Propose(command.Of(entry.WriteRecords(documents))))
+		s.RaiseVersion()
 		test(s)
 	}
 }

@@ -22,7 +22,7 @@ func RunStored(t *testing.T, test func(*Sim)) {
 }
 
 // RunStoredFrom is [Run] on the cluster of a release, a moment after it was stored.
-// It stays at that release's cluster version until [Sim.RaiseVersion].
+// It stays at [clusterversion.Floor], as beside a manager of that release, until [Sim.RaiseVersion].
 // Call s.Channel("ops") first, to receive what its route sends.
 func RunStoredFrom(t *testing.T, stored replicatest.Stored, test func(*Sim)) {
 	t.Helper()

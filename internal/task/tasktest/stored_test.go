@@ -50,7 +50,7 @@ func upgradeWhole(t *testing.T, stored replicatest.Stored, version clusterversio
 		s.OnCheck(answerAsStored)
 		before := content(s)
 		ops := s.Channel("ops")
-		if v := s.Replica().Machine.Version(); v != version || len(before) < 8+4+2 {
+		if v := s.Replica().Machine.Version(); v != clusterversion.Floor || len(before) < 8+4+2 {
 			s.Fatalf("the cluster is at version %d, and has %q", v, before)
 		}
 		time.Sleep(6 * time.Second)

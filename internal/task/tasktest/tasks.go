@@ -21,9 +21,12 @@ import (
 	"github.com/futago/futago/internal/monitoring/server/monitors"
 	"github.com/futago/futago/internal/recovery/server/backups"
 	"github.com/futago/futago/internal/recovery/server/expiry"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/run/server/remote"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/raftfsm/command"
 )
 
 // ClusterName is the name of every simulated cluster.
@@ -139,10 +142,18 @@ func (p *process) lead(ctx context.Context) {
 			task.Sleep(ctx, poll)
 		}
 	}
-	if p.id != W && p.await(ctx, func() raft.Future { return p.raft.Barrier(0) }) == nil {
+	if p.id != W && p.await(ctx, func() raft.Future { return p.raft.Barrier(0) }) == nil && p.raiseToFloor(ctx) == nil {
 		p.env.Log.Info("acting as leader")
 		p.term.Store(p.startTasks(ctx))
 	}
+}
+
+// raiseToFloor does what a Raft node does before it acts as the leader.
+func (p *process) raiseToFloor(ctx context.Context) error {
+	if p.replica.Machine.Version() >= clusterversion.Floor {
+		return nil
+	}
+	return p.env.Propose(ctx, p.replica, task.NewID(), command.Of(entry.RaiseVersion{To: clusterversion.Floor}))
 }
 
 func (p *process) transfer(ctx context.Context, to raft.ServerID) error {

@@ -86,6 +86,7 @@ func clusterSamples() []builtInSample {
 		{"disk-space", "a", alert.Critical, alertfact.DiskLow.New("a", 300), alertfact.DiskEnough.New()},
 		{"failover", "", alert.Warning, alertfact.Failover.New("a", "b", nil, fact.Sentence(died.String()), 1243*time.Millisecond), nil},
 		{"host-reset", "a", alert.Warning, reset, nil},
+		{"migration-failed", "template origins", alert.Critical, clusterfact.MigrationFailed.New("template origins", fact.Sentence(crashed)), clusterfact.Migrated.New()},
 		{"no-quorum", "a", alert.Critical, alertfact.NoQuorum.New("a", alertfact.SeeStatus.New()), alertfact.Quorum.New("a")},
 		{"redundancy", "", alert.Critical, alertfact.Redundancy.New("DEGRADED", []*futago.Fact{clusterfact.Behind.New("b", 5200)}), alertfact.RedundancyFull.New()},
 		{"restored", "", alert.Info, alertfact.ClusterRestored.New(problemStart.Add(-time.Hour).Format(time.RFC3339)), nil},

@@ -82,8 +82,6 @@ type groupSim struct {
 	watch *watch
 	live  map[alert.Subject]alert.Alert
 	seen  map[string]int
-	// legacy drops every fact that would be stored, as a cluster below version 4 does.
-	legacy bool
 }
 
 var groupHosts = []futago.MemberID{"a", "b"}
@@ -118,9 +116,6 @@ func (s *groupSim) status() []futago.GroupStatus {
 	}
 	g := futago.GroupStatus{Group: s.Groups[0], State: s.States[0], Problem: fact.Text(placement.ProblemFacts(s.World, s.now)["g"])}
 	g.ProblemFact = placement.ProblemFacts(s.World, s.now)["g"]
-	if s.legacy {
-		g.Problem, g.ProblemFact = fact.AsReleased(g.Problem, g.ProblemFact), nil
-	}
 	for _, id := range groupHosts {
 		if h := s.Heard(id); !h.At.IsZero() {
 			g.On = append(g.On, futago.GroupOnHostStatus{Host: id, HeardAt: h.At, GroupOnHost: h.Groups[0]})
@@ -191,10 +186,6 @@ func (s *groupSim) pass(seconds int) {
 
 func (s *groupSim) commit(step *command.StepGroup) {
 	report := step.Facts[0]
-	if s.legacy {
-		command.DropFacts(step)
-		report = nil
-	}
 	old, next := s.States[0], step.State
 	next.Awaits = !next.Wanted && (old.Awaits || old.Wanted)
 	s.States[0] = next
@@ -215,9 +206,6 @@ func (s *groupSim) judge(signal alert.Signal) {
 		if why := s.unhealthy(s.live[signal.Subject]); why != "" {
 			s.t.Fatalf("%q recovered, but %s: %+v", s.live[signal.Subject].Message, why, s.States)
 		}
-	}
-	if s.legacy {
-		signal.Message, signal.Fact = fact.AsReleased(signal.Message, signal.Fact), nil
 	}
 	s.live[signal.Subject] = alert.Alert{Subject: signal.Subject, Priority: signal.Priority, Message: signal.Message, Fact: signal.Fact, Since: s.now}
 	if signal.Priority.Closes() {
@@ -249,17 +237,15 @@ func (s *groupSim) unhealthy(a alert.Alert) string {
 	return ""
 }
 
-func TestGroupAlertsRecoverOnlyOnEvidence(t *testing.T) { recoverOnlyOnEvidence(t, 150, false) }
+func TestGroupAlertsRecoverOnlyOnEvidence(t *testing.T) { recoverOnlyOnEvidence(t, 150) }
 
-func TestLegacyGroupAlertsRecoverOnlyOnEvidence(t *testing.T) { recoverOnlyOnEvidence(t, 50, true) }
-
-func recoverOnlyOnEvidence(t *testing.T, seeds int, legacy bool) {
+func recoverOnlyOnEvidence(t *testing.T, seeds int) {
 	t.Helper()
 	seen := map[string]int{}
 	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			s := &groupSim{
-				World: &placement.World{}, t: t, rand: rand.New(rand.NewPCG(seed, 1)), now: time.Unix(1_800_000_000, 0), seen: seen, legacy: legacy,
+				World: &placement.World{}, t: t, rand: rand.New(rand.NewPCG(seed, 1)), now: time.Unix(1_800_000_000, 0), seen: seen,
 				hosts: map[futago.MemberID]*modelHost{"a": {sick: map[string]bool{}}, "b": {sick: map[string]bool{}}}, live: map[alert.Subject]alert.Alert{},
 			}
 			s.elect()

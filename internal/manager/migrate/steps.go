@@ -1,0 +1,13 @@
+package migrate
+
+import "github.com/futago/futago/internal/task"
+
+// Steps lists the migrations in the order in which they run. Each is declared in its feature's
+// package, and stays for as long as data from before it can be opened.
+var Steps = []task.Migration{
+	// Up to cluster version 8: monitoring and alerts.
+
+	// Up to cluster version 8: jobs and the cluster.
+
+	// Cluster version 9.
+}
