@@ -35,7 +35,7 @@ type Directory struct {
 	UserFilter    string          `json:"user_filter,omitempty" doc:"A further condition on users."`
 	GroupFilter   string          `json:"group_filter,omitempty" doc:"Matches a group that has {dn} or {user} as a member."`
 	Groups        []GroupRole     `json:"groups" doc:"The first group that has the user decides the role."`
-	Domains       []string        `json:"domains,omitzero" since:"3" doc:"Further names for USER@DOMAIN and DOMAIN\\USER, besides the domain in base_dn."`
+	Domains       []string        `json:"domains,omitzero" doc:"Further names for USER@DOMAIN and DOMAIN\\USER, besides the domain in base_dn."`
 }
 
 // GroupRole gives a role to the members of a directory group.

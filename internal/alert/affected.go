@@ -16,8 +16,8 @@ const MaxAffected = 100
 type Affected struct {
 	Nodes []futago.FacilityID `json:"nodes,omitempty"`
 	Units []futago.JobID      `json:"units,omitempty" doc:"The units that have failed because they started the alert's unit."`
-	Pair  string              `json:"pair,omitzero" since:"7" doc:"The pair of a failover group's alert."`
-	Host  futago.FacilityID   `json:"host,omitzero" since:"7" doc:"The pair's node that the alert is about, unless it is about the group itself."`
+	Pair  string              `json:"pair,omitzero" doc:"The pair of a failover group's alert."`
+	Host  futago.FacilityID   `json:"host,omitzero" doc:"The pair's node that the alert is about, unless it is about the group itself."`
 }
 
 // affect stores what a signal affects.

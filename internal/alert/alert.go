@@ -34,77 +34,77 @@ type Alert struct {
 	Subject
 	Priority Priority     `json:"priority" enum:"critical,warning,unknown,ok,removed,info"`
 	Message  string       `json:"message"`
-	Fact     *futago.Fact `json:"fact,omitzero" since:"4" doc:"What the message says, for programs."`
-	Session  string       `json:"session,omitzero" since:"4" doc:"The job session that the message is about."`
+	Fact     *futago.Fact `json:"fact,omitzero" doc:"What the message says, for programs."`
+	Session  string       `json:"session,omitzero" doc:"The job session that the message is about."`
 	// Labels are stored only if they are Prometheus's; see [Alert.AllLabels].
-	Labels map[string]string `json:"labels,omitzero" since:"4" doc:"Prometheus's labels, or else alertname, node, severity and the node's variables."`
+	Labels map[string]string `json:"labels,omitzero" doc:"Prometheus's labels, or else alertname, node, severity and the node's variables."`
 	// Annotations is nil unless the alert was raised with Labels at cluster version 5 or later.
-	Annotations map[string]string `json:"annotations,omitzero" since:"5" doc:"Prometheus's annotations."`
+	Annotations map[string]string `json:"annotations,omitzero" doc:"Prometheus's annotations."`
 	NoData      bool              `json:"no_data,omitempty"`
 	Event       uint64            `json:"event,omitempty"`
 	// EventAt shows that the node was up, whatever an older alert says.
-	EventAt time.Time `json:"event_at,omitzero" since:"7" doc:"When a rule last matched an event for it."`
+	EventAt time.Time `json:"event_at,omitzero" doc:"When a rule last matched an event for it."`
 	// Exceeded is absent, rather than empty, if an older release wrote the alert last. Such a
 	// leader drops the field when it rewrites the alert, so it is never out of date.
 	Exceeded []string `json:"exceeded,omitzero" doc:"The metrics of a monitor that are beyond a threshold and have not recovered."`
-	Exact    bool     `json:"exact,omitzero" since:"3" doc:"An exact value of a disk was beyond a threshold, so an estimate cannot end the alert."`
+	Exact    bool     `json:"exact,omitzero" doc:"An exact value of a disk was beyond a threshold, so an estimate cannot end the alert."`
 	// Count is the number of problem signals.
 	Count   uint64       `json:"count"`
-	Detail  string       `json:"detail,omitzero" since:"3" doc:"Longer text about the problem, such as a job's last lines."`
-	Unit    string       `json:"unit,omitzero" since:"3" doc:"The job unit that the alert is about."`
-	Repeats uint64       `json:"repeats,omitzero" since:"3" doc:"Further occurrences that are each notified, such as failed sessions."`
-	Earlier []Occurrence `json:"earlier,omitzero" since:"3" doc:"The occurrences before the latest whose notifications may still be due."`
-	Peak    *Peak        `json:"peak,omitzero" since:"3" doc:"A worse state that has passed, and whose notifications are still due."`
+	Detail  string       `json:"detail,omitzero" doc:"Longer text about the problem, such as a job's last lines."`
+	Unit    string       `json:"unit,omitzero" doc:"The job unit that the alert is about."`
+	Repeats uint64       `json:"repeats,omitzero" doc:"Further occurrences that are each notified, such as failed sessions."`
+	Earlier []Occurrence `json:"earlier,omitzero" doc:"The occurrences before the latest whose notifications may still be due."`
+	Peak    *Peak        `json:"peak,omitzero" doc:"A worse state that has passed, and whose notifications are still due."`
 
-	Affects Affected `json:"affects,omitzero" since:"5" doc:"The nodes and outer units of a job alert, or the nodes of a pair's alert."`
-	Renewed bool     `json:"renewed,omitzero" since:"5" doc:"The problem has spread since the alert was silenced, so its own silence no longer applies."`
+	Affects Affected `json:"affects,omitzero" doc:"The nodes and outer units of a job alert, or the nodes of a pair's alert."`
+	Renewed bool     `json:"renewed,omitzero" doc:"The problem has spread since the alert was silenced, so its own silence no longer applies."`
 
-	Answered bool    `json:"answered,omitzero" since:"6" doc:"Its check gets an answer, so the alert does not mean that its node is down."`
-	OwnHost  bool    `json:"own_host,omitzero" since:"6" doc:"Its syslog message had one of the node's own names, so no relayed host can clear it."`
-	Scrape   *Scrape `json:"scrape,omitzero" since:"6" doc:"Where the alert of a scrape comes from."`
-	Beside   bool    `json:"beside,omitzero" since:"7" doc:"It opened beside the item's other problem, so it has the label concern and its own fingerprint."`
-	Degraded bool    `json:"degraded,omitzero" since:"7" doc:"Its check reports a warning of its own, and has not failed."`
-	Easing   *Easing `json:"easing,omitzero" since:"6" doc:"The lower priority that the subject of a flapping alert has now."`
+	Answered bool    `json:"answered,omitzero" doc:"Its check gets an answer, so the alert does not mean that its node is down."`
+	OwnHost  bool    `json:"own_host,omitzero" doc:"Its syslog message had one of the node's own names, so no relayed host can clear it."`
+	Scrape   *Scrape `json:"scrape,omitzero" doc:"Where the alert of a scrape comes from."`
+	Beside   bool    `json:"beside,omitzero" doc:"It opened beside the item's other problem, so it has the label concern and its own fingerprint."`
+	Degraded bool    `json:"degraded,omitzero" doc:"Its check reports a warning of its own, and has not failed."`
+	Easing   *Easing `json:"easing,omitzero" doc:"The lower priority that the subject of a flapping alert has now."`
 	// Forwarded never changes, because labels are an alert's identity at an Alertmanager.
-	Forwarded  map[string]string `json:"forwarded,omitzero" since:"6" doc:"The variables and series labels that Alertmanager channels got with it."`
-	Explainers []Explainer       `json:"explainers,omitzero" since:"8" doc:"The alerts that would report the same fault. It is withheld from the channels that get one of them."`
-	Condition  PartCondition     `json:"condition,omitzero" since:"8" doc:"The fault of a device's part that it is about. A node's alerts with the same condition are one problem."`
-	ReportedBy uint64            `json:"reported_by,omitzero" since:"8" doc:"The alert with the same condition that stands for this one."`
+	Forwarded  map[string]string `json:"forwarded,omitzero" doc:"The variables and series labels that Alertmanager channels got with it."`
+	Explainers []Explainer       `json:"explainers,omitzero" doc:"The alerts that would report the same fault. It is withheld from the channels that get one of them."`
+	Condition  PartCondition     `json:"condition,omitzero" doc:"The fault of a device's part that it is about. A node's alerts with the same condition are one problem."`
+	ReportedBy uint64            `json:"reported_by,omitzero" doc:"The alert with the same condition that stands for this one."`
 	// Protections is never stored; see [Protections].
 	Protections []Protection `json:"protections,omitzero" doc:"The rules that delay its messages now. Only a request for one alert has them."`
 
 	Since         time.Time `json:"since"`
-	FirstSeen     time.Time `json:"first_seen,omitzero" since:"8" doc:"The first check that showed the problem, if that was earlier."`
+	FirstSeen     time.Time `json:"first_seen,omitzero" doc:"The first check that showed the problem, if that was earlier."`
 	ChangedAt     time.Time `json:"changed_at"`
-	DataChangedAt time.Time `json:"data_changed_at,omitzero" since:"4" doc:"When it last lost or regained its data without a change of priority."`
+	DataChangedAt time.Time `json:"data_changed_at,omitzero" doc:"When it last lost or regained its data without a change of priority."`
 	// ExpiresAt is when the alert resolves unless another problem signal arrives.
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
-	Sender    string    `json:"sender,omitzero" since:"5" doc:"Who has posted it. It does not expire while that sender is silent or refused."`
+	Sender    string    `json:"sender,omitzero" doc:"Who has posted it. It does not expire while that sender is silent or refused."`
 	// Problem is the last state before the recovery.
 	Problem    *Problem `json:"problem,omitempty"`
-	Worst      Priority `json:"worst,omitzero" since:"3" doc:"The worst priority that the alert has left for a better one while it was open."`
+	Worst      Priority `json:"worst,omitzero" doc:"The worst priority that the alert has left for a better one while it was open."`
 	Flapping   bool     `json:"flapping,omitempty"`
-	Healthy    bool     `json:"healthy,omitzero" since:"3" doc:"The subject has recovered, and the alert stays open only because it flaps."`
-	Ending     string   `json:"ending,omitzero" since:"3" enum:"resolved,expired,closed,removed" doc:"How the alert ended."`
-	Partial    bool     `json:"partial,omitzero" since:"3" doc:"Of channel-failing: the channel still reaches some of its recipients."`
+	Healthy    bool     `json:"healthy,omitzero" doc:"The subject has recovered, and the alert stays open only because it flaps."`
+	Ending     string   `json:"ending,omitzero" enum:"resolved,expired,closed,removed" doc:"How the alert ended."`
+	Partial    bool     `json:"partial,omitzero" doc:"Of channel-failing: the channel still reaches some of its recipients."`
 	Ack        *Ack     `json:"acknowledged,omitempty"`
-	Registered bool     `json:"registered,omitzero" since:"3" doc:"Its node is a registered one, whose removal closes the alert."`
+	Registered bool     `json:"registered,omitzero" doc:"Its node is a registered one, whose removal closes the alert."`
 	// Note outlasts its line of the history.
-	Note *Note `json:"note,omitzero" since:"4" doc:"The latest comment, whichever action carried it."`
+	Note *Note `json:"note,omitzero" doc:"The latest comment, whichever action carried it."`
 	// Withheld says why no notification is sent now.
 	Withheld     string   `json:"withheld,omitempty"`
-	Hold         Hold     `json:"hold,omitzero" since:"3" enum:"silence,calendar,node-down,parent-down,parent-check,parent-recovery,cause-open,displaced,maintenance,planned" doc:"What withholds the alert for now."`
-	WithheldBy   string   `json:"withheld_by,omitzero" since:"4" doc:"The silence, the parent that is down, or the node in maintenance, if hold is one of those."`
-	WithheldFrom []string `json:"withheld_from,omitzero" since:"4" doc:"The channels from which a dependency withholds it, because they know its cause."`
+	Hold         Hold     `json:"hold,omitzero" enum:"silence,calendar,node-down,parent-down,parent-check,parent-recovery,cause-open,displaced,maintenance,planned" doc:"What withholds the alert for now."`
+	WithheldBy   string   `json:"withheld_by,omitzero" doc:"The silence, the parent that is down, or the node in maintenance, if hold is one of those."`
+	WithheldFrom []string `json:"withheld_from,omitzero" doc:"The channels from which a dependency withholds it, because they know its cause."`
 	// Blocked says that a dependency has found a cause; HoldUntil is the end of the wait after one has ended.
 	Blocked   bool      `json:"blocked,omitempty"`
-	Causes    int       `json:"causes,omitzero" since:"8" doc:"How many causes its dependencies have found."`
+	Causes    int       `json:"causes,omitzero" doc:"How many causes its dependencies have found."`
 	HoldUntil time.Time `json:"hold_until,omitzero"`
-	Stale     bool      `json:"stale,omitzero" since:"3" doc:"Its monitor has had no result since the node's parents were down."`
-	Delayed   string    `json:"delayed,omitzero" since:"3" doc:"Why a notification that is due waits, such as a route's limit."`
-	Pending   []string  `json:"pending,omitzero" since:"3" doc:"The channels whose first message about the latest occurrence is not queued yet."`
-	Clocks    []Clock   `json:"clocks,omitzero" since:"3" doc:"The time that counts for each route's escalation."`
-	Relapse   uint64    `json:"relapse,omitzero" since:"4" doc:"The alert whose escalation it continues."`
+	Stale     bool      `json:"stale,omitzero" doc:"Its monitor has had no result since the node's parents were down."`
+	Delayed   string    `json:"delayed,omitzero" doc:"Why a notification that is due waits, such as a route's limit."`
+	Pending   []string  `json:"pending,omitzero" doc:"The channels whose first message about the latest occurrence is not queued yet."`
+	Clocks    []Clock   `json:"clocks,omitzero" doc:"The time that counts for each route's escalation."`
+	Relapse   uint64    `json:"relapse,omitzero" doc:"The alert whose escalation it continues."`
 	// Outcomes is never stored; see [ArchiveIndex.List] and [Explain].
 	Outcomes []Outcome `json:"outcomes,omitzero" doc:"What became of the latest message on each channel."`
 	// Notified are the channels that were told of the problem and not yet of its end.
@@ -124,8 +124,8 @@ type Alert struct {
 type Problem struct {
 	Priority Priority     `json:"priority"`
 	Message  string       `json:"message"`
-	Fact     *futago.Fact `json:"fact,omitzero" since:"4"`
-	Session  string       `json:"session,omitzero" since:"4"`
+	Fact     *futago.Fact `json:"fact,omitzero"`
+	Session  string       `json:"session,omitzero"`
 }
 
 // Occurrence is what an alert reported before it occurred again.
@@ -144,8 +144,8 @@ type Occurrence struct {
 type Ack struct {
 	Owner   string    `json:"owner"`
 	Comment string    `json:"comment,omitempty"`
-	At      time.Time `json:"at,omitzero" since:"4"`
-	ByLink  bool      `json:"by_link,omitzero" since:"4" doc:"It came from the link in a message."`
+	At      time.Time `json:"at,omitzero"`
+	ByLink  bool      `json:"by_link,omitzero" doc:"It came from the link in a message."`
 	Until   time.Time `json:"until,omitzero"`
 }
 
@@ -162,20 +162,20 @@ type Notified struct {
 	Route    string    `json:"route"`
 	Priority Priority  `json:"priority"`
 	At       time.Time `json:"at"`
-	NoData   bool      `json:"no_data,omitzero" since:"4"`
-	Owner    string    `json:"owner,omitzero" since:"4" doc:"Who had acknowledged the alert by then."`
-	Group    string    `json:"group,omitzero" since:"5" doc:"The key of its group, if the receiver keeps an incident for each."`
+	NoData   bool      `json:"no_data,omitzero"`
+	Owner    string    `json:"owner,omitzero" doc:"Who had acknowledged the alert by then."`
+	Group    string    `json:"group,omitzero" doc:"The key of its group, if the receiver keeps an incident for each."`
 	// Repeats says which occurrence it was about.
-	Repeats uint64 `json:"repeats,omitzero" since:"3"`
+	Repeats uint64 `json:"repeats,omitzero"`
 	// Delivery is the number of its message.
-	Delivery uint64 `json:"delivery,omitzero" since:"3"`
-	Lost     *Loss  `json:"lost,omitzero" since:"3"`
+	Delivery uint64 `json:"delivery,omitzero"`
+	Lost     *Loss  `json:"lost,omitzero"`
 	// State outlasts the record of a message that ended as less than notified, but was not lost.
-	State string `json:"state,omitzero" since:"3" enum:"did not run,partly notified"`
+	State string `json:"state,omitzero" enum:"did not run,partly notified"`
 	// Resent says that its message replaces one that was lost.
-	Resent bool `json:"resent,omitzero" since:"3"`
+	Resent bool `json:"resent,omitzero"`
 	// Outdated says that a rule's alert has another text now than the channel got.
-	Outdated bool `json:"outdated,omitzero" since:"7"`
+	Outdated bool `json:"outdated,omitzero"`
 }
 
 // Loss says that a message was abandoned. It is sent again when the channel has another
@@ -190,12 +190,12 @@ type Entry struct {
 	At   time.Time `json:"at"`
 	Text string    `json:"text"`
 	// Fact is set if the line reports a message that has a fact.
-	Fact *futago.Fact `json:"fact,omitzero" since:"4"`
+	Fact *futago.Fact `json:"fact,omitzero"`
 	// Priority is set if the line reports a signal, and By if it reports an operator's action.
-	Priority Priority `json:"priority,omitzero" since:"4" enum:"critical,warning,unknown,ok,removed,info"`
-	By       string   `json:"by,omitzero" since:"4"`
+	Priority Priority `json:"priority,omitzero" enum:"critical,warning,unknown,ok,removed,info"`
+	By       string   `json:"by,omitzero"`
 	// Parent is the node that a line about a dependency names.
-	Parent string `json:"parent,omitzero" since:"4"`
+	Parent string `json:"parent,omitzero"`
 	// Delivery is the number of the message that was queued.
 	Delivery uint64 `json:"delivery,omitempty"`
 	// Request is the ID of the operator's request, so that a retry adds no line.

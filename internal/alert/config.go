@@ -27,14 +27,14 @@ type Route struct {
 	Selector
 	Channels      []string         `json:"channels"`
 	GroupBy       []string         `json:"group_by,omitempty" enum:"name,node,priority" doc:"Alerts share a message only if these are equal."`
-	GroupByLabels []string         `json:"group_by_labels,omitzero" since:"4" doc:"Alerts share a message only if these labels are equal. The name ... stands for all labels."`
+	GroupByLabels []string         `json:"group_by_labels,omitzero" doc:"Alerts share a message only if these labels are equal. The name ... stands for all labels."`
 	GroupWait     *futago.Duration `json:"group_wait,omitempty" doc:"How long to collect alerts for one message. Default 30s; 0s turns grouping off."`
 	Repeat        futago.Duration  `json:"repeat,omitempty" doc:"Interval of reminders until the alert is acknowledged."`
 	Escalate      []Step           `json:"escalate,omitempty"`
 	Limit         *RateLimit       `json:"limit,omitempty"`
-	Since         time.Time        `json:"since,omitzero" since:"3" doc:"Leaves out the alerts that have not changed or recurred since this time."`
-	Strict        bool             `json:"strict,omitzero" since:"3" doc:"Sends no change to a priority that the route does not select. The end of an alert is still sent."`
-	Ends          string           `json:"ends,omitzero" since:"3" enum:"all,resolved,none" doc:"Which ends of alerts are sent: all (the default), only recoveries, or none."`
+	Since         time.Time        `json:"since,omitzero" doc:"Leaves out the alerts that have not changed or recurred since this time."`
+	Strict        bool             `json:"strict,omitzero" doc:"Sends no change to a priority that the route does not select. The end of an alert is still sent."`
+	Ends          string           `json:"ends,omitzero" enum:"all,resolved,none" doc:"Which ends of alerts are sent: all (the default), only recoveries, or none."`
 }
 
 // Step adds channels once an alert has been open and unacknowledged for a time.
@@ -143,13 +143,13 @@ var Routes = resource.Declare(resource.Declaration[Route]{
 type Silence struct {
 	Name    string `json:"name"`
 	Comment string `json:"comment,omitempty"`
-	Author  string `json:"author,omitzero" since:"4" doc:"Who asked for it. Default: the user who created it."`
+	Author  string `json:"author,omitzero" doc:"Who asked for it. Default: the user who created it."`
 	Selector
 	Subject *Subject  `json:"subject,omitempty" doc:"Only exactly this subject."`
 	From    time.Time `json:"from,omitzero"`
 	Until   time.Time `json:"until,omitzero"`
 
-	Temporary bool `json:"temporary,omitzero" since:"6" doc:"It is operating state: export leaves it out, and apply does not prune it."`
+	Temporary bool `json:"temporary,omitzero" doc:"It is operating state: export leaves it out, and apply does not prune it."`
 }
 
 // SelectsAllByMistake reports whether a silence, as it was written, has selectors and all of them are empty.
@@ -207,14 +207,14 @@ type Dependency struct {
 	Parents []futago.FacilityID `json:"parents" required:"false" doc:"Nodes and scopes. One healthy parent is enough."`
 	Alerts  []string            `json:"alerts,omitempty" doc:"The critical alerts that mean a parent is down. Default: its reachability check gets no answer."`
 	Wait    *futago.Duration    `json:"wait,omitempty" doc:"How long an alert waits for its parents' next check, and after their recovery. Default 1m."`
-	Only    []string            `json:"only,omitzero" since:"3" doc:"The alerts that are withheld; * and ? are wildcards. Default: all."`
+	Only    []string            `json:"only,omitzero" doc:"The alerts that are withheld; * and ? are wildcards. Default: all."`
 
-	Labels  Matchers `json:"labels,omitzero" since:"4" doc:"Only the alerts with these labels are withheld."`
-	Cause   Matchers `json:"cause,omitzero" since:"4" doc:"Instead of parents: the labels of the alerts that are the cause."`
-	Equal   []string `json:"equal,omitzero" since:"4" doc:"Labels that the cause and the withheld alert must both have, with the same values."`
-	Inhibit bool     `json:"inhibit,omitzero" since:"4" doc:"As in Alertmanager: applies only to Prometheus's alerts, withholds from all channels, and takes missing labels as equal."`
+	Labels  Matchers `json:"labels,omitzero" doc:"Only the alerts with these labels are withheld."`
+	Cause   Matchers `json:"cause,omitzero" doc:"Instead of parents: the labels of the alerts that are the cause."`
+	Equal   []string `json:"equal,omitzero" doc:"Labels that the cause and the withheld alert must both have, with the same values."`
+	Inhibit bool     `json:"inhibit,omitzero" doc:"As in Alertmanager: applies only to Prometheus's alerts, withholds from all channels, and takes missing labels as equal."`
 
-	From *origin.TemplateOrigin `json:"from,omitzero" since:"7" doc:"The template that it belongs to. A write without it keeps it, and {} makes it the site's own."`
+	From *origin.TemplateOrigin `json:"from,omitzero" doc:"The template that it belongs to. A write without it keeps it, and {} makes it the site's own."`
 }
 
 // AppliesTo reports whether Only selects the alerts of a name.

@@ -58,30 +58,30 @@ type Notice struct {
 	// Previous is the priority that this channel was last told.
 	Previous Priority     `json:"previous,omitempty"`
 	Message  string       `json:"message"`
-	Fact     *futago.Fact `json:"fact,omitzero" since:"4" doc:"What the message says, for programs."`
-	Session  string       `json:"session,omitzero" since:"4" doc:"The job session that the message is about."`
+	Fact     *futago.Fact `json:"fact,omitzero" doc:"What the message says, for programs."`
+	Session  string       `json:"session,omitzero" doc:"The job session that the message is about."`
 	Since    time.Time    `json:"since"`
 	Reason   string       `json:"reason" enum:"new,changed,again,reminder,escalation,acknowledged,resolved,expired,closed,removed,info"`
 	NoData   bool         `json:"no_data,omitempty"`
 	Flapping bool         `json:"flapping,omitempty"`
-	Detail   string       `json:"detail,omitzero" since:"3"`
-	Unit     string       `json:"unit,omitzero" since:"3"`
+	Detail   string       `json:"detail,omitzero"`
+	Unit     string       `json:"unit,omitzero"`
 	// Labels are stored only if they are Prometheus's; see [Notice.AllLabels].
-	Labels      map[string]string `json:"labels,omitzero" since:"4"`
-	Annotations map[string]string `json:"annotations,omitzero" since:"5"`
+	Labels      map[string]string `json:"labels,omitzero"`
+	Annotations map[string]string `json:"annotations,omitzero"`
 	// MoreLabels are those of a scrape's series. For an Alertmanager, they are [Alert.Forwarded].
-	MoreLabels map[string]string `json:"more_labels,omitzero" since:"6"`
-	Beside     bool              `json:"beside,omitzero" since:"7" doc:"It opened beside the item's other problem, so it has the label concern and its own fingerprint."`
+	MoreLabels map[string]string `json:"more_labels,omitzero"`
+	Beside     bool              `json:"beside,omitzero" doc:"It opened beside the item's other problem, so it has the label concern and its own fingerprint."`
 	// Reopens says that the receiver's incident may be acknowledged, although the alert no longer is.
-	Reopens bool `json:"reopens,omitzero" since:"6"`
+	Reopens bool `json:"reopens,omitzero"`
 	// Group is that of [Notified].
-	Group string `json:"group,omitzero" since:"5"`
-	Owner string `json:"owner,omitzero" since:"4" doc:"Who has acknowledged it."`
+	Group string `json:"group,omitzero"`
+	Owner string `json:"owner,omitzero" doc:"Who has acknowledged it."`
 	// ChangedAt is when the reported occurrence, change of priority or end took place; see [Notice.At].
-	ChangedAt time.Time `json:"changed_at,omitzero" since:"3"`
-	FirstSeen time.Time `json:"first_seen,omitzero" since:"8" doc:"The first check that showed the problem, if that was before since."`
+	ChangedAt time.Time `json:"changed_at,omitzero"`
+	FirstSeen time.Time `json:"first_seen,omitzero" doc:"The first check that showed the problem, if that was before since."`
 	// EndedAt is set in a recovery or removal, and if the problem is already over.
-	EndedAt time.Time `json:"ended_at,omitzero" since:"3"`
+	EndedAt time.Time `json:"ended_at,omitzero"`
 	// Onset is that of the [Signal]. It is not stored.
 	Onset time.Time `json:"-"`
 	// MayRepeat says that a lost part of the history may have started a job for the same change.

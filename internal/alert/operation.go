@@ -58,7 +58,7 @@ type Request struct {
 	By string    `json:"by"`
 	At time.Time `json:"at"`
 	// ByLink says that it came from the link in a message.
-	ByLink bool `json:"by_link,omitzero" since:"4"`
+	ByLink bool `json:"by_link,omitzero"`
 }
 
 // Requests holds the requests that the engine has not processed yet.

@@ -30,12 +30,12 @@ type Delivery struct {
 	// EndedAt is when it was delivered, split or, with Error set, abandoned.
 	EndedAt time.Time `json:"ended_at,omitzero"`
 	// Parts are those that are finished: recipients, or alerts as [Notice.Part] names them.
-	Parts []string `json:"parts,omitzero" since:"3"`
+	Parts []string `json:"parts,omitzero"`
 	// Partial says that it ended with some recipients having it and others not.
-	Partial bool `json:"partial,omitzero" since:"3"`
+	Partial bool `json:"partial,omitzero"`
 	// Split names the messages that replaced it. They keep its place in the queue as Order.
-	Split *Split `json:"split,omitzero" since:"3"`
-	Order uint64 `json:"order,omitzero" since:"3"`
+	Split *Split `json:"split,omitzero"`
+	Order uint64 `json:"order,omitzero"`
 
 	start     time.Time // At, adjusted for clock steps
 	failures  int       // attempts since the last progress

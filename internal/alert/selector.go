@@ -19,11 +19,11 @@ type Selector struct {
 	Priorities []Priority          `json:"priorities,omitempty" enum:"critical,warning,unknown,info" doc:"A route sends info only if it is listed."`
 	Calendar   string              `json:"calendar,omitempty" doc:"Applies only while this calendar operates."`
 
-	Keys      []string          `json:"keys,omitzero" since:"3" doc:"Keys, such as ports or mount points; * and ? are wildcards."`
-	Units     []string          `json:"units,omitzero" since:"3" doc:"Job units; * and ? are wildcards."`
-	Variables map[string]string `json:"variables,omitzero" since:"3" doc:"Variables that the node must all have; * and ? are wildcards in values."`
-	Labels    Matchers          `json:"labels,omitzero" since:"4" doc:"Labels that the alert must all have: a value with * and ? as wildcards, or =, !=, =~ or !~ and its operand."`
-	Except    []Exclusion       `json:"except,omitzero" since:"3" doc:"Leaves out the alerts that any of these selects."`
+	Keys      []string          `json:"keys,omitzero" doc:"Keys, such as ports or mount points; * and ? are wildcards."`
+	Units     []string          `json:"units,omitzero" doc:"Job units; * and ? are wildcards."`
+	Variables map[string]string `json:"variables,omitzero" doc:"Variables that the node must all have; * and ? are wildcards in values."`
+	Labels    Matchers          `json:"labels,omitzero" doc:"Labels that the alert must all have: a value with * and ? as wildcards, or =, !=, =~ or !~ and its operand."`
+	Except    []Exclusion       `json:"except,omitzero" doc:"Leaves out the alerts that any of these selects."`
 }
 
 // Exclusion selects the alerts that match all of its fields.
@@ -34,7 +34,7 @@ type Exclusion struct {
 	Keys       []string            `json:"keys,omitempty"`
 	Units      []string            `json:"units,omitempty"`
 	Variables  map[string]string   `json:"variables,omitempty"`
-	Labels     Matchers            `json:"labels,omitzero" since:"4"`
+	Labels     Matchers            `json:"labels,omitzero"`
 }
 
 func (x *Exclusion) selector() *Selector {

@@ -65,11 +65,11 @@ type Subject struct {
 	// Key tells apart the items of one node, such as ports or file systems.
 	Key string `json:"key"`
 	// Work tells apart the alerts of one job unit.
-	Work string `json:"work,omitzero" since:"4" doc:"The piece of work that has opened a job alert. While the alert is open, the API names the oldest that is still owed instead."`
+	Work string `json:"work,omitzero" doc:"The piece of work that has opened a job alert. While the alert is open, the API names the oldest that is still owed instead."`
 	// Host tells apart the unregistered hosts whose syslog messages one node relays.
-	Host string `json:"host,omitzero" since:"6" doc:"The host name in a syslog message, if it is not one of the node's."`
+	Host string `json:"host,omitzero" doc:"The host name in a syslog message, if it is not one of the node's."`
 	// Concern tells apart the failure of a check from its thresholds.
-	Concern Concern `json:"concern,omitzero" since:"7" enum:"failure,threshold" doc:"Which problem of a monitor's item it is. In a silence, the default is both."`
+	Concern Concern `json:"concern,omitzero" enum:"failure,threshold" doc:"Which problem of a monitor's item it is. In a silence, the default is both."`
 }
 
 // Title names the subject for people.

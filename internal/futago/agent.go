@@ -163,12 +163,12 @@ type RunOrder struct {
 	Grace       Duration `json:"grace,omitempty"`
 	// ScriptBytes marks a script that is not UTF-8. The manager sets it on delivery, so that
 	// an agent that cannot restore the bytes refuses the run.
-	ScriptBytes bool `json:"script_bytes,omitzero" since:"2"`
+	ScriptBytes bool `json:"script_bytes,omitzero"`
 	// Shell runs Command and StopCommand. The manager moves it into them on delivery.
-	Shell string `json:"shell,omitzero" since:"8"`
+	Shell string `json:"shell,omitzero"`
 	// SecretValues names the variables whose values in the output are secret. An agent that cannot
 	// mask them refuses the run.
-	SecretValues []string `json:"secret_values,omitzero" since:"8"`
+	SecretValues []string `json:"secret_values,omitzero"`
 }
 
 // MaxKeptOutput bounds what a result has of one stream, in bytes.
@@ -202,7 +202,7 @@ type RunStart struct {
 	Agent string    `json:"agent,omitempty"`
 	At    time.Time `json:"at"`
 	// Newest is as in [AgentPoll]. It is checked before the grant, and not logged.
-	Newest RunReceipt `json:"newest,omitzero" since:"7"`
+	Newest RunReceipt `json:"newest,omitzero"`
 }
 
 // RunReceipt is an agent's proof that a leader has granted it a start. A leader whose log has
@@ -259,14 +259,14 @@ type RunResult struct {
 	Stderr    Output    `json:"stderr"`
 	// Captured has the values that the job's patterns found in all of standard output.
 	// It is nil if the agent did not search.
-	Captured map[string]string `json:"captured,omitzero" since:"2"`
+	Captured map[string]string `json:"captured,omitzero"`
 	// WholeValues says that no captured value is cut. TooLong names the variables that are left out instead.
-	WholeValues bool     `json:"whole_values,omitzero" since:"8"`
-	TooLong     []string `json:"too_long,omitzero" since:"8"`
+	WholeValues bool     `json:"whole_values,omitzero"`
+	TooLong     []string `json:"too_long,omitzero"`
 	// OutputIncomplete says that the order's output file lacks some of the output.
-	OutputIncomplete bool `json:"output_incomplete,omitzero" since:"4"`
+	OutputIncomplete bool `json:"output_incomplete,omitzero"`
 	// Forbidden says that the host's agent.toml did not let the run start.
-	Forbidden bool `json:"forbidden,omitzero" since:"4"`
+	Forbidden bool `json:"forbidden,omitzero"`
 }
 
 // AgentToken is what a token for agents allows. The managers recognise it by their key

@@ -15,7 +15,7 @@ type Group struct {
 	Name        string `json:"name"`
 	Description string `json:"description,omitempty"`
 	// Pair names the two nodes that run it. Without one, it runs on the managers' hosts.
-	Pair string `json:"pair,omitzero" since:"6"`
+	Pair string `json:"pair,omitzero"`
 	// Hosts may run it, the preferred one first; default is a, b, or the nodes of its pair.
 	Hosts []MemberID `json:"hosts,omitempty"`
 	// Manual has it wait for a person where it would start by itself: when both hosts have
@@ -30,7 +30,7 @@ type Group struct {
 	StopWithin Duration `json:"stop_within,omitempty"`
 	// Lease is how long its host may be out of contact before it stops the group: 2s to 10m.
 	// The timing profile's lease is the default and the minimum.
-	Lease Duration `json:"lease,omitzero" since:"5"`
+	Lease Duration `json:"lease,omitzero"`
 
 	Resources []GroupResource `json:"resources"`
 	Monitors  []GroupMonitor  `json:"monitors,omitempty"`
@@ -77,9 +77,9 @@ type GroupResource struct {
 	Exec    *GroupExec    `json:"exec,omitempty"`
 	Unit    *GroupUnit    `json:"unit,omitempty"`
 	Mount   *GroupMount   `json:"mount,omitempty"`
-	VM      *GroupVM      `json:"vm,omitzero" since:"2"`
-	OCF     *groupOCF     `json:"ocf,omitzero" since:"5"`
-	DRBD    *groupDRBD    `json:"drbd,omitzero" since:"5"`
+	VM      *GroupVM      `json:"vm,omitzero"`
+	OCF     *groupOCF     `json:"ocf,omitzero"`
+	DRBD    *groupDRBD    `json:"drbd,omitzero"`
 	// VirtualService needs an address where clients reach it, which is a resource of its own.
 	VirtualService *GroupVirtualService `json:"virtual_service,omitempty"`
 
@@ -90,12 +90,12 @@ type GroupResource struct {
 
 	// StartRetries is how often a failed start is retried on the same host: 0 to 100. Moves and
 	// Final then apply as those of a [GroupMonitor] do.
-	StartRetries int        `json:"start_retries,omitzero" since:"3"`
-	Moves        *int       `json:"moves,omitzero" since:"3"`
-	Final        GroupFinal `json:"final,omitzero" since:"3"`
+	StartRetries int        `json:"start_retries,omitzero"`
+	Moves        *int       `json:"moves,omitzero"`
+	Final        GroupFinal `json:"final,omitzero"`
 
 	// MayOverlap declares that a unit, script or agent may briefly run on both hosts.
-	MayOverlap bool `json:"may_overlap,omitzero" since:"6"`
+	MayOverlap bool `json:"may_overlap,omitzero"`
 }
 
 // DefaultResourceTimeout is for the start and stop of resources that do not say.
@@ -118,7 +118,7 @@ type GroupExec struct {
 	// Stop ends what Start began; "" kills its processes.
 	Stop string `json:"stop,omitempty"`
 	// Status exits with 0 while the resource runs. It runs on both hosts.
-	Status string `json:"status,omitzero" since:"5"`
+	Status string `json:"status,omitzero"`
 	// Async has the resource run as long as the process of Start does. Otherwise Start ends
 	// when the resource runs, with exit status 0, and may leave processes behind.
 	Async bool `json:"async,omitempty"`
@@ -136,7 +136,7 @@ type groupOCF struct {
 	// Interval is the time between two monitor actions: 1s to 1h, default 10s.
 	Interval Duration `json:"interval,omitempty"`
 	// Timeout limits a monitor action: 1s to 1h, by default what the agent advises.
-	Timeout Duration `json:"timeout,omitzero" since:"6"`
+	Timeout Duration `json:"timeout,omitzero"`
 }
 
 // MinVersion returns the cluster version that knows the agent's spelling and parameters.
@@ -196,18 +196,18 @@ type GroupVirtualService struct {
 	RealServers        []RealServer `json:"real_servers"`
 
 	// FirewallMark selects packets by their mark instead of Address, Port and Protocol.
-	FirewallMark uint32 `json:"firewall_mark,omitzero" since:"2"`
+	FirewallMark uint32 `json:"firewall_mark,omitzero"`
 	// Scope adds its nodes as real servers. ScopePort is their port with [ForwardNAT].
-	Scope     FacilityID `json:"scope,omitzero" since:"2"`
-	ScopePort int        `json:"scope_port,omitzero" since:"2"`
+	Scope     FacilityID `json:"scope,omitzero"`
+	ScopePort int        `json:"scope_port,omitzero"`
 	// Check is the health check of each real server.
-	Check realServerCheck `json:"check,omitzero" since:"2"`
+	Check realServerCheck `json:"check,omitzero"`
 	// Fallback receives new connections while no real server does. It is not checked.
-	Fallback *RealServer `json:"fallback,omitzero" since:"2"`
+	Fallback *RealServer `json:"fallback,omitzero"`
 	// Setup has the real servers' agents configure their hosts for the forwarding method.
-	Setup bool `json:"setup,omitzero" since:"2"`
+	Setup bool `json:"setup,omitzero"`
 	// Sync replicates connections to the other director.
-	Sync connectionSync `json:"sync,omitzero" since:"2"`
+	Sync connectionSync `json:"sync,omitzero"`
 }
 
 type realServerCheck struct {
@@ -309,7 +309,7 @@ type GroupMonitor struct {
 	Disk      *MonitorDisk      `json:"disk,omitempty"`
 	Command   *MonitorCommand   `json:"command,omitempty"`
 
-	GuestProbe *MonitorGuestProbe `json:"guest_probe,omitzero" since:"2"`
+	GuestProbe *MonitorGuestProbe `json:"guest_probe,omitzero"`
 
 	// Always has it look also while the group does not run on this host. What it finds then
 	// keeps the group from being started here. It needs a monitor without Target.

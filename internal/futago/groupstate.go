@@ -35,27 +35,27 @@ type GroupState struct {
 	// definition has said since the grant.
 	Within Duration `json:"within,omitempty"`
 	// Lease is the longest lease that a definition has chosen since the grant.
-	Lease Duration `json:"lease,omitzero" since:"5"`
+	Lease Duration `json:"lease,omitzero"`
 	// Lapsed is the longest promise between the hosts under the earlier grants that ended
 	// without a confirmed stop. It is 0 if nothing can still run under an earlier grant.
-	Lapsed Duration `json:"lapsed,omitzero" since:"5"`
+	Lapsed Duration `json:"lapsed,omitzero"`
 	// Held means that an operator has suspended all actions on the group. Releasing means that
 	// the hold has ended, and Host has not acknowledged that yet. From cluster version 6, both are
 	// set while a release waits for the other host's observations.
-	Held      bool `json:"held,omitzero" since:"5"`
-	Releasing bool `json:"releasing,omitzero" since:"5"`
+	Held      bool `json:"held,omitzero"`
+	Releasing bool `json:"releasing,omitzero"`
 	// Exempt means that Host needs no lease, because no other host could take the group.
 	// ExemptionEnds means that it needs one again, and has not acknowledged that yet.
-	Exempt        bool `json:"exempt,omitzero" since:"5" doc:"Its host needs no lease, because no other host could take it."`
-	ExemptionEnds bool `json:"exemption_ends,omitzero" since:"5" doc:"Its host needs a lease again, and has not acknowledged that."`
+	Exempt        bool `json:"exempt,omitzero" doc:"Its host needs no lease, because no other host could take it."`
+	ExemptionEnds bool `json:"exemption_ends,omitzero" doc:"Its host needs a lease again, and has not acknowledged that."`
 	// Mirror records which copies of its drbd resource are current.
-	Mirror MirrorRecord `json:"mirror,omitzero" since:"5"`
+	Mirror MirrorRecord `json:"mirror,omitzero"`
 
-	Overlaps bool `json:"overlaps,omitzero" since:"6" doc:"Its host has confirmed that it runs only what may overlap, so a takeover does not wait for the stop."`
+	Overlaps bool `json:"overlaps,omitzero" doc:"Its host has confirmed that it runs only what may overlap, so a takeover does not wait for the stop."`
 
-	Adopts bool `json:"adopts,omitzero" since:"6" doc:"The log has lost a part of its history, so a host that still runs the group under a lost grant keeps it."`
+	Adopts bool `json:"adopts,omitzero" doc:"The log has lost a part of its history, so a host that still runs the group under a lost grant keeps it."`
 
-	DefinitionLost bool `json:"definition_lost,omitzero" since:"6" doc:"It is held because its host runs a definition from a lost part of the history."`
+	DefinitionLost bool `json:"definition_lost,omitzero" doc:"It is held because its host runs a definition from a lost part of the history."`
 
 	// Event is why it was started on Host: the first start, or a failover.
 	Event GroupEvent `json:"event,omitempty"`
@@ -64,15 +64,15 @@ type GroupState struct {
 	Since   time.Time `json:"since,omitzero"`
 	Why     string    `json:"why,omitempty"`
 	By      string    `json:"by,omitempty"`
-	WhyFact *Fact     `json:"why_fact,omitzero" since:"4"`
+	WhyFact *Fact     `json:"why_fact,omitzero"`
 
 	// Failed are the hosts where it has failed, and Moves how often monitors have moved it.
 	Failed []GroupFailure `json:"failed,omitempty"`
 	Moves  int            `json:"moves,omitempty"`
 	// Paused are the monitors that no host runs until an operator continues them.
-	Paused []string `json:"paused,omitzero" since:"3"`
+	Paused []string `json:"paused,omitzero"`
 
-	Checked []string `json:"checked,omitzero" since:"8" doc:"The resources whose scripts have started sambamon or nfsmon. Their next start waits for its verdict."`
+	Checked []string `json:"checked,omitzero" doc:"The resources whose scripts have started sambamon or nfsmon. Their next start waits for its verdict."`
 }
 
 // GroupTopic is that of the internal events which tell what has become of groups. Their
@@ -94,7 +94,7 @@ type GroupFailure struct {
 	Host    MemberID  `json:"host"`
 	At      time.Time `json:"at"`
 	Why     string    `json:"why"`
-	WhyFact *Fact     `json:"why_fact,omitzero" since:"4"`
+	WhyFact *Fact     `json:"why_fact,omitzero"`
 	// Grant under which it failed.
 	Grant uint64 `json:"grant,omitempty"`
 	// Lost: the host was lost, and not the group. It can run the group as soon as it is back.
@@ -112,18 +112,18 @@ type GroupHostState struct {
 	Since   time.Time  `json:"since,omitzero"`
 	Why     string     `json:"why,omitempty"`
 	By      string     `json:"by,omitempty"`
-	WhyFact *Fact      `json:"why_fact,omitzero" since:"4"`
+	WhyFact *Fact      `json:"why_fact,omitzero"`
 
-	Pair        string       `json:"pair,omitzero" since:"6" doc:"The pair of a host that is a node."`
-	Agent       string       `json:"agent,omitzero" since:"6" doc:"The ID of the agent whose identity the node reports with. It is empty before the first report."`
-	Machine     string       `json:"machine,omitzero" since:"6" doc:"Identifies the node's hardware or VM, so that a clone is refused."`
-	Maintenance *Maintenance `json:"maintenance,omitzero" since:"6" doc:"The node's latest maintenance."`
+	Pair        string       `json:"pair,omitzero" doc:"The pair of a host that is a node."`
+	Agent       string       `json:"agent,omitzero" doc:"The ID of the agent whose identity the node reports with. It is empty before the first report."`
+	Machine     string       `json:"machine,omitzero" doc:"Identifies the node's hardware or VM, so that a clone is refused."`
+	Maintenance *Maintenance `json:"maintenance,omitzero" doc:"The node's latest maintenance."`
 
-	Takeover    string `json:"takeover,omitzero" since:"6" doc:"Identifies the latest forced takeover from this host's manager."`
-	Unconfirmed bool   `json:"unconfirmed,omitzero" since:"6" doc:"The host may still run groups from before that takeover, or a restore."`
+	Takeover    string `json:"takeover,omitzero" doc:"Identifies the latest forced takeover from this host's manager."`
+	Unconfirmed bool   `json:"unconfirmed,omitzero" doc:"The host may still run groups from before that takeover, or a restore."`
 
-	PeerUnchecked bool     `json:"peer_unchecked,omitzero" since:"6" doc:"The node has not reported its peer since a part of the history was lost."`
-	LostPeer      MemberID `json:"lost_peer,omitzero" since:"6" doc:"The peer that the node has from a lost history, and keeps until that joins the pair or is confirmed off."`
+	PeerUnchecked bool     `json:"peer_unchecked,omitzero" doc:"The node has not reported its peer since a part of the history was lost."`
+	LostPeer      MemberID `json:"lost_peer,omitzero" doc:"The peer that the node has from a lost history, and keeps until that joins the pair or is confirmed off."`
 }
 
 // GroupPhase is how a group or a resource is on its host.
@@ -238,9 +238,9 @@ type MirrorRecord struct {
 	// Force lets the accepted copy be promoted although DRBD does not call it UpToDate.
 	Force bool `json:"force,omitempty"`
 
-	Accepted bool      `json:"accepted,omitzero" since:"6" doc:"An operator has accepted the loss of the outdated copy."`
-	Doubted  time.Time `json:"doubted,omitzero" since:"6" doc:"From when the log lacks the mirror's history. It is set until the copies are in sync, or a loss is accepted."`
-	Reverted MemberID  `json:"reverted,omitzero" since:"6" doc:"The host that has gone back in time. It is set until the outdated copy is emptied for a full copy."`
+	Accepted bool      `json:"accepted,omitzero" doc:"An operator has accepted the loss of the outdated copy."`
+	Doubted  time.Time `json:"doubted,omitzero" doc:"From when the log lacks the mirror's history. It is set until the copies are in sync, or a loss is accepted."`
+	Reverted MemberID  `json:"reverted,omitzero" doc:"The host that has gone back in time. It is set until the outdated copy is emptied for a full copy."`
 }
 
 // MirrorNote is what a host stores about its copy of a mirror, independently of the log.

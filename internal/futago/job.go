@@ -17,16 +17,16 @@ type JobUnit struct {
 	TimeZone  string        `json:"time_zone,omitempty"`
 	Variables []JobVariable `json:"variables,omitempty"`
 	// Alone refuses a session while another one of this unit is open, however it is started.
-	Alone bool `json:"alone,omitempty" since:"2"`
+	Alone bool `json:"alone,omitempty"`
 	// IfBusy "wait" makes such a session wait for its turn instead.
-	IfBusy string `json:"if_busy,omitzero" since:"3" enum:"wait"`
+	IfBusy string `json:"if_busy,omitzero" enum:"wait"`
 	// EveryRun says that each due time, file and event counts, although no input tells them apart.
 	// A later success then settles no earlier failure.
-	EveryRun bool `json:"every_run,omitzero" since:"4"`
+	EveryRun bool `json:"every_run,omitzero"`
 	// LatestOnly says that a success supersedes earlier work with equal inputs, although the unit uses its day or file.
-	LatestOnly bool `json:"latest_only,omitzero" since:"5"`
+	LatestOnly bool `json:"latest_only,omitzero"`
 	// Runbook says what to do if it fails, or links to that. Messages show it.
-	Runbook string `json:"runbook,omitzero" since:"4"`
+	Runbook string `json:"runbook,omitzero"`
 	// Revision rises by one with each change.
 	Revision uint64 `json:"revision,omitempty"`
 }
@@ -55,9 +55,9 @@ type Job struct {
 	Nodes       JobNodes `json:"nodes,omitempty"`
 	StartWithin Duration `json:"start_within,omitempty"`
 	// Timeout stops a run that has lasted this long on its node. That is a failure like any other.
-	Timeout Duration `json:"timeout,omitzero" since:"8"`
+	Timeout Duration `json:"timeout,omitzero"`
 	// AtOnce is on how many nodes it runs at a time, 0 for all. After a failure it starts on no more.
-	AtOnce int `json:"at_once,omitzero" since:"8"`
+	AtOnce int `json:"at_once,omitzero"`
 
 	// Exactly one of the following says what it does.
 	Run      *JobCommand  `json:"run,omitempty"`
@@ -65,7 +65,7 @@ type Job struct {
 	Transfer *JobTransfer `json:"transfer,omitempty"`
 	HTTP     *JobHTTP     `json:"http,omitempty"`
 	Monitor  *JobMonitor  `json:"monitor,omitempty"`
-	Balancer jobBalancer  `json:"lb,omitzero" since:"2"`
+	Balancer jobBalancer  `json:"lb,omitzero"`
 	Approval *JobApproval `json:"approval,omitempty"`
 	Start    *JobStart    `json:"start,omitempty"`
 	Jobs     []Job        `json:"jobs,omitempty"`
@@ -79,7 +79,7 @@ type Job struct {
 	Deadlines []JobDeadline `json:"deadlines,omitempty"`
 	// Notify lists what is notified: "start", "end" for a normal end, "failure" for any other, and "late".
 	// "output" adds the last lines of output to the message of a normal end.
-	Notify []string `json:"notify,omitzero" since:"3" enum:"start,end,failure,late,output"`
+	Notify []string `json:"notify,omitzero" enum:"start,end,failure,late,output"`
 
 	// IfSkipped is the end value of a job that is skipped. IfUnmet is that of one whose
 	// conditions can never be met; without it, the job has no end value, and those that wait
@@ -91,7 +91,7 @@ type Job struct {
 
 	// Undoes names the job or net whose effect this clean-up reverses. A retry of a job that the
 	// clean-up has followed repeats both.
-	Undoes JobID `json:"undoes,omitzero" since:"6"`
+	Undoes JobID `json:"undoes,omitzero"`
 }
 
 // MinVersion returns the cluster version that knows all that the job notifies.
@@ -173,7 +173,7 @@ type JobCondition struct {
 	Not      *string `json:"not,omitempty"`
 
 	// UnlessStopped keeps the condition open while the job that it refers to is stopped.
-	UnlessStopped bool `json:"unless_stopped,omitzero" since:"3"`
+	UnlessStopped bool `json:"unless_stopped,omitzero"`
 }
 
 // JobRepeat runs a job again after it has ended, on those nodes where it was not good enough.
@@ -214,7 +214,7 @@ type JobVariable struct {
 	Job     JobID  `json:"job,omitempty"`
 	Pattern string `json:"pattern,omitempty"`
 	// PerNode gives each node the value that Job has found on that node.
-	PerNode bool `json:"per_node,omitzero" since:"8"`
+	PerNode bool `json:"per_node,omitzero"`
 }
 
 // MinVersion returns the cluster version that knows the variable's source for its type.
@@ -253,7 +253,7 @@ type JobCommand struct {
 	StopCommand string            `json:"stop_command,omitempty"`
 	Grace       Duration          `json:"grace,omitempty"`
 	// Shell runs the command or script in place of /bin/sh, like "bash" or "/bin/bash -eu".
-	Shell string `json:"shell,omitzero" since:"8"`
+	Shell string `json:"shell,omitzero"`
 }
 
 // DefaultKeptOutput is how many bytes of the end of each stream a job keeps.
@@ -334,7 +334,7 @@ type JobApproval struct {
 	// Users are those who may answer, everybody who may operate jobs when there are none.
 	Users []string `json:"users,omitempty"`
 	// Binding also keeps everybody but Users from skipping or bypassing it.
-	Binding bool `json:"binding,omitempty" since:"2"`
+	Binding bool `json:"binding,omitempty"`
 }
 
 // JobStart runs another unit, or a job in it, as a session of its own, and ends as that does.

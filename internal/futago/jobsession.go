@@ -25,20 +25,20 @@ type JobSession struct {
 	Closed []string `json:"closed,omitempty"`
 	// Commands maps each command with variables to its form for POSIX shells, in which
 	// {{NAME}} stands for the name of the environment variable that holds the value.
-	Commands map[string]string `json:"commands,omitempty" since:"2"`
+	Commands map[string]string `json:"commands,omitempty"`
 	// ClusterVersion selects the rules that the session follows to its end. The state
 	// machine sets it at the start; 0 means version 1.
-	ClusterVersion uint32 `json:"cluster_version,omitempty" since:"2"`
+	ClusterVersion uint32 `json:"cluster_version,omitempty"`
 	// After is a session of the same unit that must succeed before this one begins.
-	After string `json:"after,omitzero" since:"3"`
+	After string `json:"after,omitzero"`
 	// Alone makes it wait while another session of its trigger runs.
-	Alone bool `json:"alone,omitzero" since:"3"`
+	Alone bool `json:"alone,omitzero"`
 	// Work is the piece of work that it is an attempt at.
-	Work *JobWork `json:"work,omitzero" since:"4"`
+	Work *JobWork `json:"work,omitzero"`
 	// Kept are the runs that it takes over from earlier attempts. They are stored with its other runs.
-	Kept []SessionRun `json:"kept,omitzero" since:"4"`
+	Kept []SessionRun `json:"kept,omitzero"`
 	// RunLimit is how many runs of all open sessions the managers' memory holds. 0 means the most that any may.
-	RunLimit int `json:"run_limit,omitzero" since:"4"`
+	RunLimit int `json:"run_limit,omitzero"`
 }
 
 // JobWork names a piece of work: one due time, file, event or start by hand of a unit.
@@ -55,13 +55,13 @@ type JobWork struct {
 	// Helps is other work for which the session's results count, although that work is exact.
 	Helps string `json:"helps,omitempty"`
 	// ByHand says that an operator started a session around this one.
-	ByHand bool `json:"by_hand,omitzero" since:"5"`
+	ByHand bool `json:"by_hand,omitzero"`
 	// LogNames are the variables that only name output files, and so are no inputs.
-	LogNames []string `json:"log_names,omitzero" since:"6"`
+	LogNames []string `json:"log_names,omitzero"`
 	// File is the arrival that the work is for, if any.
-	File *SessionFile `json:"file,omitzero" since:"6"`
+	File *SessionFile `json:"file,omitzero"`
 	// Arrived is when the file that has started this work, or the work around it, was reported.
-	Arrived time.Time `json:"arrived,omitzero" since:"7"`
+	Arrived time.Time `json:"arrived,omitzero"`
 }
 
 // SessionFile is the file of a session, as its trigger has found it. The node's agent compares
@@ -172,21 +172,21 @@ type SessionJob struct {
 	// Late has "start" or "end" once such a deadline of a job with notify: [late] was missed.
 	Late []string `json:"late,omitempty"`
 	// Kept says that it ended with the result of an earlier session, and that nothing in it ran.
-	Kept bool `json:"kept,omitzero" since:"4"`
+	Kept bool `json:"kept,omitzero"`
 	// ResultsDue is until when its deadlines wait for results that an outage has held back.
 	// ElseDue is the same for the deadlines with an else.
-	ResultsDue time.Time `json:"results_due,omitzero" since:"5"`
-	ElseDue    time.Time `json:"else_due,omitzero" since:"5"`
+	ResultsDue time.Time `json:"results_due,omitzero"`
+	ElseDue    time.Time `json:"else_due,omitzero"`
 	// Retried, on the first job of a session with a file, lasts from an operator's retry until the next job has run.
-	Retried bool `json:"retried,omitzero" since:"6"`
+	Retried bool `json:"retried,omitzero"`
 	// Lost, on the first job, is the time from which a lost part of the history may have continued the
 	// session. What it has not done since is unknown, also after a stop. A release clears it.
-	Lost time.Time `json:"lost,omitzero" since:"7"`
+	Lost time.Time `json:"lost,omitzero"`
 	// BeganAt is when its first run, or the first within it, began on a node.
-	BeganAt time.Time `json:"began_at,omitzero" since:"8"`
+	BeganAt time.Time `json:"began_at,omitzero"`
 	// RetriedBy and RetriedAt, on the first job, say who last had ended jobs run again, and when.
-	RetriedBy string    `json:"retried_by,omitzero" since:"8"`
-	RetriedAt time.Time `json:"retried_at,omitzero" since:"8"`
+	RetriedBy string    `json:"retried_by,omitzero"`
+	RetriedAt time.Time `json:"retried_at,omitzero"`
 }
 
 // SessionRun is the state of one job of a session on one node.
@@ -220,13 +220,13 @@ type SessionRun struct {
 	// From is the earlier session whose result this is. Without a Node, it stands for all of the job.
 	From string `json:"from,omitempty"`
 	// Accepted says who has counted the job as done before this session, and why. The run stands for all of the job.
-	Accepted string `json:"accepted,omitzero" since:"6"`
+	Accepted string `json:"accepted,omitzero"`
 	// BeganAt is when it began on its node, and TimedOutAt when it was told to stop at the job's timeout.
-	BeganAt    time.Time `json:"began_at,omitzero" since:"8"`
-	TimedOutAt time.Time `json:"timed_out_at,omitzero" since:"8"`
+	BeganAt    time.Time `json:"began_at,omitzero"`
+	TimedOutAt time.Time `json:"timed_out_at,omitzero"`
 	// OrderedAt is when its turn came, and Attempts how often it has ended. Both are set for a job with at_once.
-	OrderedAt time.Time `json:"ordered_at,omitzero" since:"8"`
-	Attempts  int       `json:"attempts,omitzero" since:"8"`
+	OrderedAt time.Time `json:"ordered_at,omitzero"`
+	Attempts  int       `json:"attempts,omitzero"`
 }
 
 // JobVerb is what a person can do to a job of a session.
@@ -256,11 +256,11 @@ type JobOperation struct {
 	By      string       `json:"by"`
 	Comment string       `json:"comment,omitempty"`
 	// Fresh makes start begin a new nested session instead of resuming the one that failed.
-	Fresh bool `json:"fresh,omitzero" since:"3"`
+	Fresh bool `json:"fresh,omitzero"`
 	// IfUnknown makes start run again only what has an unknown outcome, in the job or within it.
 	// IfFailed refuses a start unless a job of the session has failed.
-	IfUnknown bool `json:"if_unknown,omitzero" since:"6"`
-	IfFailed  bool `json:"if_failed,omitzero" since:"6"`
+	IfUnknown bool `json:"if_unknown,omitzero"`
+	IfFailed  bool `json:"if_failed,omitzero"`
 }
 
 // JobWait is something that a session waits for.

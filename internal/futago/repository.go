@@ -67,14 +67,14 @@ type Node struct {
 	Variables   map[string]string `json:"variables,omitempty"`
 	Notes       string            `json:"notes,omitempty"`
 	// Via is the node or scope whose agent runs this node's network checks.
-	Via FacilityID `json:"via,omitzero" since:"3"`
+	Via FacilityID `json:"via,omitzero"`
 	// Credentials names shared credentials. They precede those of its scopes.
-	Credentials []string `json:"credentials,omitzero" since:"3"`
+	Credentials []string `json:"credentials,omitzero"`
 	// Inventory is what the device last reported. A change without it keeps the stored one.
-	Inventory *Inventory `json:"inventory,omitzero" since:"3"`
+	Inventory *Inventory `json:"inventory,omitzero"`
 	// Templates are all the node's monitor templates. A change without them keeps those that it has.
 	// They are stored as its scopes, variables and monitors, and never in this field.
-	Templates NodeTemplates `json:"templates,omitzero" since:"6" doc:"All the node's monitor templates, each with its own values. If omitted from a change, they stay unchanged."`
+	Templates NodeTemplates `json:"templates,omitzero" doc:"All the node's monitor templates, each with its own values. If omitted from a change, they stay unchanged."`
 }
 
 // NodeTemplates are the monitor templates of one node, by name.
@@ -114,9 +114,9 @@ type Inventory struct {
 	Firmware string `json:"firmware,omitempty"`
 	// SystemName is sysName, Engine the SNMP engine's ID, and HostKey the fingerprint of the SSH
 	// server's key. With Serial, they tell the device from another at its address.
-	SystemName string `json:"system_name,omitzero" since:"4"`
-	Engine     string `json:"engine,omitzero" since:"4"`
-	HostKey    string `json:"host_key,omitzero" since:"4"`
+	SystemName string `json:"system_name,omitzero"`
+	Engine     string `json:"engine,omitzero"`
+	HostKey    string `json:"host_key,omitzero"`
 }
 
 // WithSecrets returns a copy of the node in which f has replaced each secret that is set;
@@ -174,7 +174,7 @@ type SSHAccess struct {
 	PrivateKey Secret `json:"private_key,omitempty"` // PEM
 	Passphrase Secret `json:"passphrase,omitempty"`
 	// HostKey has the accepted fingerprints, SHA256:..., separated by spaces.
-	HostKey string `json:"host_key,omitzero" since:"2"`
+	HostKey string `json:"host_key,omitzero"`
 }
 
 // WinRMAccess is how to reach a Windows node by WS-Management.
@@ -184,14 +184,14 @@ type WinRMAccess struct {
 	User     string `json:"user"`
 	Password Secret `json:"password,omitempty"`
 	// Auth is ntlm (default), kerberos or basic.
-	Auth string `json:"auth,omitzero" since:"2"`
+	Auth string `json:"auth,omitzero"`
 	// KDC is a domain controller for Kerberos. By default DNS names one.
-	KDC string `json:"kdc,omitzero" since:"2"`
+	KDC string `json:"kdc,omitzero"`
 	// CA, in PEM, replaces the system's roots. Fingerprint pins one certificate's SHA-256 instead.
-	CA          string `json:"ca,omitzero" since:"2"`
-	Fingerprint string `json:"fingerprint,omitzero" since:"2"`
+	CA          string `json:"ca,omitzero"`
+	Fingerprint string `json:"fingerprint,omitzero"`
 	// CodePage is that of remote shells, default 65001 (UTF-8).
-	CodePage int `json:"code_page,omitzero" since:"2"`
+	CodePage int `json:"code_page,omitzero"`
 }
 
 // Scope is a named set of nodes and further scopes. Scopes form a tree by Parent; a
@@ -203,9 +203,9 @@ type Scope struct {
 	Parent      FacilityID   `json:"parent,omitempty"` // "" at the top
 	Nodes       []FacilityID `json:"nodes,omitempty"`  // its own members, without those of scopes below
 	// Via is that of its nodes, unless they or a scope below have their own.
-	Via FacilityID `json:"via,omitzero" since:"3"`
+	Via FacilityID `json:"via,omitzero"`
 	// Credentials names shared credentials of its nodes. They precede those of the scopes above.
-	Credentials []string `json:"credentials,omitzero" since:"3"`
+	Credentials []string `json:"credentials,omitzero"`
 }
 
 // Repository is all nodes and scopes, each in the order of their ids.

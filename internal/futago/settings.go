@@ -201,7 +201,7 @@ type IntakeSettings struct {
 	Communities []string   `json:"communities,omitempty"`
 	SNMPUsers   []SNMPUser `json:"snmp_users,omitempty"`
 	// SNMPTimeliness refuses authenticated v3 traps outside RFC 3414's time window.
-	SNMPTimeliness bool `json:"snmp_timeliness,omitzero" since:"2"`
+	SNMPTimeliness bool `json:"snmp_timeliness,omitzero"`
 	// CustomTrapTokens are SHA-256 hashes (hexadecimal) of the bearer tokens
 	// that custom traps must carry; empty asks for none.
 	CustomTrapTokens []string `json:"custom_trap_tokens,omitempty"`

@@ -46,9 +46,9 @@ type Switch struct {
 	// Detail is a clause to the cause: "killed by signal 9", "check disk: …", "asked by mai".
 	Detail string `json:"detail,omitempty"`
 	// Drill says that a drill caused the switch.
-	Drill bool `json:"drill,omitzero" since:"4"`
+	Drill bool `json:"drill,omitzero"`
 	// Fenced is how the other host was proven to be off, if the election waited for that.
-	Fenced Fenced `json:"fenced,omitzero" since:"4"`
+	Fenced Fenced `json:"fenced,omitzero"`
 	// Detect is from the fault to the begin of the election, as far as known.
 	Detect Duration `json:"detect"`
 	// Elect is until the votes were won.

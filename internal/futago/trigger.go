@@ -29,7 +29,7 @@ type Trigger struct {
 	Limit *TriggerLimit `json:"limit,omitempty"`
 	// IfBusy "wait" makes a start that Alone would skip wait for its turn. "skip" makes a schedule
 	// leave out a due time without an alert while any session of its unit is open.
-	IfBusy string `json:"if_busy,omitzero" since:"3" enum:"wait,skip"`
+	IfBusy string `json:"if_busy,omitzero" enum:"wait,skip"`
 
 	// Revision rises by one with each change.
 	Revision uint64 `json:"revision,omitempty"`
@@ -109,7 +109,7 @@ type TriggerState struct {
 	// Problem is why the last start failed, "" when it did not.
 	Problem string `json:"problem,omitempty"`
 	// Changes are the planned runs that operators have changed.
-	Changes []plannedChange `json:"changes,omitzero" since:"3"`
+	Changes []plannedChange `json:"changes,omitzero"`
 }
 
 // plannedChange is identical to Change in internal/job/batch, which documents it.

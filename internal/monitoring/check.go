@@ -13,10 +13,10 @@ type Check struct {
 	Samba      *Samba      `json:"samba,omitempty"`
 	NFS        *NFS        `json:"nfs,omitempty"`
 	Prometheus *Prometheus `json:"prometheus,omitempty"`
-	Scrape     *Scrape     `json:"scrape,omitzero" since:"3"`
+	Scrape     *Scrape     `json:"scrape,omitzero"`
 	PromQL     *PromQL     `json:"promql,omitempty"`
 	Agent      *NoOptions  `json:"agent,omitempty"`
-	Call       *Call       `json:"call,omitzero" since:"5"`
+	Call       *Call       `json:"call,omitzero"`
 
 	WindowsService  *WindowsService  `json:"windows_service,omitempty"`
 	WindowsResource *WindowsResource `json:"windows_resource,omitempty"`
@@ -26,23 +26,23 @@ type Check struct {
 	CPU     *NoOptions `json:"cpu,omitempty"`
 	Memory  *NoOptions `json:"memory,omitempty"`
 	Disk    *Disk      `json:"disk,omitempty"`
-	DiskIO  *NoOptions `json:"disk_io,omitzero" since:"3"`
+	DiskIO  *NoOptions `json:"disk_io,omitzero"`
 	Network *NoOptions `json:"network,omitempty"`
 	Process *Process   `json:"process,omitempty"`
 	Systemd *Systemd   `json:"systemd,omitempty"`
 	Log     *Log       `json:"log,omitempty"`
 	Command *Command   `json:"command,omitempty"`
 
-	WindowsCounter *WindowsCounter `json:"windows_counter,omitzero" since:"3"`
+	WindowsCounter *WindowsCounter `json:"windows_counter,omitzero"`
 
-	System        *NoOptions `json:"system,omitzero" since:"7"`
-	SystemdUnits  *NoOptions `json:"systemd_units,omitzero" since:"7"`
-	RAID          *NoOptions `json:"raid,omitzero" since:"7"`
-	Bonds         *NoOptions `json:"bonds,omitzero" since:"7"`
-	NetworkMounts *NoOptions `json:"network_mounts,omitzero" since:"7"`
+	System        *NoOptions `json:"system,omitzero"`
+	SystemdUnits  *NoOptions `json:"systemd_units,omitzero"`
+	RAID          *NoOptions `json:"raid,omitzero"`
+	Bonds         *NoOptions `json:"bonds,omitzero"`
+	NetworkMounts *NoOptions `json:"network_mounts,omitzero"`
 
-	Redis      *Redis      `json:"redis,omitzero" since:"7"`
-	Containers *Containers `json:"containers,omitzero" since:"7"`
+	Redis      *Redis      `json:"redis,omitzero"`
+	Containers *Containers `json:"containers,omitzero"`
 }
 
 // NoOptions is a check that needs no settings.

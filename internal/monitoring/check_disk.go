@@ -24,8 +24,8 @@ var _ = declare(Type{
 // Disk measures file systems.
 type Disk struct {
 	Path  string `json:"path,omitempty" vars:"text" doc:"Default: discover all local file systems."`
-	Tmp   bool   `json:"tmp,omitzero" since:"8" doc:"Also measure a tmpfs at /tmp."`
-	Pools bool   `json:"pools,omitzero" since:"8" doc:"Also measure the capacity of each ZFS pool."`
+	Tmp   bool   `json:"tmp,omitzero" doc:"Also measure a tmpfs at /tmp."`
+	Pools bool   `json:"pools,omitzero" doc:"Also measure the capacity of each ZFS pool."`
 }
 
 func (d *Disk) validate() error {

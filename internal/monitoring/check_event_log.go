@@ -27,7 +27,7 @@ type EventLog struct {
 	Ignore    Pattern `json:"ignore,omitempty" doc:"No records whose text matches."`
 	FromStart bool    `json:"from_start,omitempty" doc:"Also read what the log already contains."`
 
-	Alert *LogAlert `json:"alert,omitzero" since:"7" doc:"Raise an alert for the records that this monitor sends."`
+	Alert *LogAlert `json:"alert,omitzero" doc:"Raise an alert for the records that this monitor sends."`
 }
 
 var (

@@ -40,7 +40,7 @@ type HTTP struct {
 	Trust
 	Client
 	Secrets     map[string]resource.Secret `json:"secrets,omitempty" doc:"Sealed variables for URLs, headers and bodies."`
-	NoRedirects bool                       `json:"no_redirects,omitzero" since:"4" doc:"A redirect is a failure, unless status lists it."`
+	NoRedirects bool                       `json:"no_redirects,omitzero" doc:"A redirect is a failure, unless status lists it."`
 
 	// onlyServer is set in the check of a node that has secrets of its own.
 	onlyServer string
@@ -56,7 +56,7 @@ type Step struct {
 	Contains string            `json:"contains,omitempty" vars:"text"`
 	Expect   Pattern           `json:"expect,omitempty" doc:"Must match the body. Named groups are variables of later steps."`
 	Reject   Pattern           `json:"reject,omitempty" doc:"Must not match the body."`
-	JSON     Numbers           `json:"json,omitzero" since:"3" doc:"Paths of numbers in the body, such as queue.size, by metric name."`
+	JSON     Numbers           `json:"json,omitzero" doc:"Paths of numbers in the body, such as queue.size, by metric name."`
 }
 
 // Requests returns the steps, or the only request.

@@ -33,7 +33,7 @@ const journalInterval = 10 * time.Second
 // Log turns the new records of files, or of the systemd journal, into events.
 type Log struct {
 	Path     string   `json:"path" required:"false" vars:"text" doc:"The files. The names of directories and files may contain * and ?."`
-	Journal  *Journal `json:"journal,omitzero" since:"7" doc:"Read the systemd journal instead of files."`
+	Journal  *Journal `json:"journal,omitzero" doc:"Read the systemd journal instead of files."`
 	Encoding string   `json:"encoding,omitempty" doc:"utf-8 (default), shift_jis, euc-jp or iso-8859-1."`
 	Start    Pattern  `json:"start,omitempty" doc:"Matches the first line of a multi-line record."`
 	Match    Pattern  `json:"match,omitempty" doc:"Only records that match are sent."`
@@ -41,8 +41,8 @@ type Log struct {
 	// FromStart applies to the files that exist when the monitor is created.
 	FromStart bool `json:"from_start,omitempty" doc:"Also read what the files already contain."`
 
-	Severity string    `json:"severity,omitzero" since:"7" doc:"The severity of its events. Default: that of a journal's record, and otherwise info."`
-	Alert    *LogAlert `json:"alert,omitzero" since:"7" doc:"Raise an alert for the records that this monitor sends."`
+	Severity string    `json:"severity,omitzero" doc:"The severity of its events. Default: that of a journal's record, and otherwise info."`
+	Alert    *LogAlert `json:"alert,omitzero" doc:"Raise an alert for the records that this monitor sends."`
 }
 
 // Journal selects records of the systemd journal.

@@ -26,14 +26,14 @@ type PromQL struct {
 	Query    string `json:"query" doc:"Without thresholds, each series of the result is a failure."`
 	AllNodes bool   `json:"all_nodes,omitempty" doc:"The query sees the series of all nodes, not only those of the monitor's node."`
 
-	For           futago.Duration   `json:"for,omitzero" since:"3" doc:"A series fails only after it has been in the result for this long."`
-	KeepFiringFor futago.Duration   `json:"keep_firing_for,omitzero" since:"3" doc:"A series fails for this long after it has left the result."`
-	Labels        map[string]string `json:"labels,omitzero" since:"3" doc:"Added to each series. In an alert they are templates, and severity sets the priority."`
-	Annotations   map[string]string `json:"annotations,omitzero" since:"3" doc:"Templates with $labels and $value, which form the alert's message."`
-	Record        string            `json:"record,omitzero" since:"3" doc:"Store the result under this metric name instead of raising alerts."`
+	For           futago.Duration   `json:"for,omitzero" doc:"A series fails only after it has been in the result for this long."`
+	KeepFiringFor futago.Duration   `json:"keep_firing_for,omitzero" doc:"A series fails for this long after it has left the result."`
+	Labels        map[string]string `json:"labels,omitzero" doc:"Added to each series. In an alert they are templates, and severity sets the priority."`
+	Annotations   map[string]string `json:"annotations,omitzero" doc:"Templates with $labels and $value, which form the alert's message."`
+	Record        string            `json:"record,omitzero" doc:"Store the result under this metric name instead of raising alerts."`
 
-	OwnLabels     bool              `json:"own_labels,omitzero" since:"4" doc:"As in Prometheus, the query sees only the series' own labels, and not their stored node or scope."`
-	DefaultLabels map[string]string `json:"default_labels,omitzero" since:"4" doc:"Labels for the alerts that lack them, such as alertname or Prometheus's external labels. They are not part of the key."`
+	OwnLabels     bool              `json:"own_labels,omitzero" doc:"As in Prometheus, the query sees only the series' own labels, and not their stored node or scope."`
+	DefaultLabels map[string]string `json:"default_labels,omitzero" doc:"Labels for the alerts that lack them, such as alertname or Prometheus's external labels. They are not part of the key."`
 }
 
 // Alerting reports whether the check is an alerting rule in the manner of Prometheus.

@@ -34,7 +34,7 @@ const (
 // Scrape stores all series of an exporter under their own names.
 type Scrape struct {
 	URL              string            `json:"url" required:"false" vars:"url"`
-	Targets          *Targets          `json:"targets,omitzero" since:"4" doc:"Instead of url: the exporters that files or DNS records list."`
+	Targets          *Targets          `json:"targets,omitzero" doc:"Instead of url: the exporters that files or DNS records list."`
 	Job              string            `json:"job,omitempty" vars:"text" doc:"The label job. Default: the monitor's name."`
 	Instance         string            `json:"instance,omitempty" vars:"text" doc:"The label instance. Default: the URL's host and port."`
 	Labels           map[string]string `json:"labels,omitempty" doc:"Added to every series. Values may contain node variables."`

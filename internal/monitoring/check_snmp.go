@@ -80,11 +80,11 @@ type SNMP struct {
 	Table   string  `json:"table,omitempty" doc:"system, cpu, memory, sensors, storage, interfaces or processes."`
 	Process Pattern `json:"process,omitempty" doc:"Counts the processes whose name and arguments match."`
 
-	ReservePercent *float64 `json:"reserve_percent,omitzero" since:"3" doc:"For table storage: the share of each disk that is reserved for root, where Net-SNMP does not report it."`
+	ReservePercent *float64 `json:"reserve_percent,omitzero" doc:"For table storage: the share of each disk that is reserved for root, where Net-SNMP does not report it."`
 
-	Links     string  `json:"links,omitzero" since:"8" enum:"all,important" doc:"For table interfaces: the ports whose lost link raises an alert. Default: all that have been up."`
-	Important Pattern `json:"important,omitzero" since:"8" doc:"Makes the ports important whose name or description matches."`
-	AllStates bool    `json:"all_states,omitzero" since:"8" doc:"For table sensors: also read summary states, self-tests, and the states of parts that a MIB enumerates."`
+	Links     string  `json:"links,omitzero" enum:"all,important" doc:"For table interfaces: the ports whose lost link raises an alert. Default: all that have been up."`
+	Important Pattern `json:"important,omitzero" doc:"Makes the ports important whose name or description matches."`
+	AllStates bool    `json:"all_states,omitzero" doc:"For table sensors: also read summary states, self-tests, and the states of parts that a MIB enumerates."`
 }
 
 // SensorMetrics are the values that a device's sensor may have.

@@ -35,7 +35,7 @@ var _ = declare(Type{
 type SQL struct {
 	Driver string `json:"driver" doc:"postgres, mysql or sqlserver."`
 	Endpoint
-	Socket   string `json:"socket,omitzero" since:"7" vars:"text" doc:"With via: _agent, the path of a Unix socket to use instead of the port."`
+	Socket   string `json:"socket,omitzero" vars:"text" doc:"With via: _agent, the path of a Unix socket to use instead of the port."`
 	Database string `json:"database,omitempty" vars:"text"`
 	Login
 	TLS bool `json:"tls,omitempty"`
@@ -43,11 +43,11 @@ type SQL struct {
 	Query      string   `json:"query,omitempty" doc:"Default: SELECT 1 AS value."`
 	Args       []string `json:"args,omitempty" vars:"text" doc:"Values of the query's placeholders."`
 	Key        string   `json:"key,omitempty" doc:"The column that names each row. Without it, the query must return one row."`
-	FirstValue bool     `json:"first_value,omitzero" since:"3" doc:"Use only the first column of the first row, as the metric value."`
+	FirstValue bool     `json:"first_value,omitzero" doc:"Use only the first column of the first row, as the metric value."`
 	Expect     Pattern  `json:"expect,omitempty" doc:"Must match the last column."`
 
-	Metrics map[string]string  `json:"metrics,omitzero" since:"7" doc:"Only these columns are metrics, by metric name."`
-	Require map[string]Pattern `json:"require,omitzero" since:"7" doc:"Patterns that columns must match, by column."`
+	Metrics map[string]string  `json:"metrics,omitzero" doc:"Only these columns are metrics, by metric name."`
+	Require map[string]Pattern `json:"require,omitzero" doc:"Patterns that columns must match, by column."`
 }
 
 // MySQLPort is the usual port of MariaDB and MySQL.

@@ -30,9 +30,9 @@ type TCP struct {
 	Send     string  `json:"send,omitempty" vars:"text"`
 	Banner   Pattern `json:"banner,omitempty" doc:"Must match the first 4 KiB that the server sends."`
 	TLS      bool    `json:"tls,omitempty"`
-	StartTLS string  `json:"starttls,omitzero" since:"3" doc:"Upgrade to TLS as this protocol does: smtp, lmtp, imap, pop3, ftp, nntp, sieve, ldap or postgres."`
-	SSH      bool    `json:"ssh,omitzero" since:"4" doc:"The server must greet as SSH does. On port 22, it must have the host key that the node had."`
-	MySQL    bool    `json:"mysql,omitzero" since:"7" doc:"The server must greet as MariaDB or MySQL does. The check ends the handshake so that the server does not block it. On port 3306, it always does the latter."`
+	StartTLS string  `json:"starttls,omitzero" doc:"Upgrade to TLS as this protocol does: smtp, lmtp, imap, pop3, ftp, nntp, sieve, ldap or postgres."`
+	SSH      bool    `json:"ssh,omitzero" doc:"The server must greet as SSH does. On port 22, it must have the host key that the node had."`
+	MySQL    bool    `json:"mysql,omitzero" doc:"The server must greet as MariaDB or MySQL does. The check ends the handshake so that the server does not block it. On port 3306, it always does the latter."`
 	Trust
 }
 

@@ -18,10 +18,10 @@ type Credential struct {
 	Description string           `json:"description,omitempty"`
 	SNMP        *SNMPCredential  `json:"snmp,omitempty" doc:"For nodes that have no community or user of their own."`
 	SQL         *SQLCredential   `json:"sql,omitempty" doc:"For SQL checks that name no user."`
-	Redis       *RedisCredential `json:"redis,omitzero" since:"7" doc:"For Redis checks that have no password."`
+	Redis       *RedisCredential `json:"redis,omitzero" doc:"For Redis checks that have no password."`
 	WinRM       *WinRMCredential `json:"winrm,omitempty" doc:"For nodes that have no user of their own."`
 	SSH         *SSHCredential   `json:"ssh,omitempty" doc:"For nodes that have no user of their own."`
-	Use         string           `json:"use,omitzero" since:"8" doc:"Only for the checks of a template's use with this name. They take no other credential."`
+	Use         string           `json:"use,omitzero" doc:"Only for the checks of a template's use with this name. They take no other credential."`
 }
 
 // SNMPCredential is spelled like a node's SNMP settings.

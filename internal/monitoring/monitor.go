@@ -35,26 +35,26 @@ const (
 type Monitor struct {
 	Name        string            `json:"name"`
 	Description string            `json:"description,omitempty"`
-	Runbook     string            `json:"runbook,omitzero" since:"3" doc:"What to do, or a link to it. Messages show it."`
+	Runbook     string            `json:"runbook,omitzero" doc:"What to do, or a link to it. Messages show it."`
 	On          futago.FacilityID `json:"on" doc:"A node or scope."`
-	Via         futago.FacilityID `json:"via,omitzero" since:"3" doc:"The node, or one of the scope, whose agent runs the check; _agent for each node's own agent; or _leader. Default for network checks: the via of the monitored node."`
-	Unit        string            `json:"unit,omitzero" since:"7" doc:"The systemd unit of the service that the node's own agent checks. Its failure becomes part of this monitor's alert."`
+	Via         futago.FacilityID `json:"via,omitzero" doc:"The node, or one of the scope, whose agent runs the check; _agent for each node's own agent; or _leader. Default for network checks: the via of the monitored node."`
+	Unit        string            `json:"unit,omitzero" doc:"The systemd unit of the service that the node's own agent checks. Its failure becomes part of this monitor's alert."`
 	Disabled    bool              `json:"disabled,omitempty" doc:"Only jobs and tests run a disabled monitor."`
 	Every       futago.Duration   `json:"every,omitempty" doc:"1s to 24h. Default 1m; 1s for log files, and 10s for the journal."`
 	Timeout     futago.Duration   `json:"timeout,omitempty" doc:"At most 5m. Default 10s."`
 	Calendar    string            `json:"calendar,omitempty" doc:"Checks run only while this calendar operates."`
 	Confirm     int               `json:"confirm,omitempty" doc:"Consecutive bad results before an alert is raised or gets worse. Default 1."`
 	Failure     alert.Priority    `json:"failure,omitempty" enum:"critical,warning,unknown" doc:"Priority of a failed check. Default critical; warning for systemd_units, bonds and network_mounts."`
-	Rejected    alert.Priority    `json:"rejected,omitzero" since:"8" enum:"warning,unknown" doc:"Priority of an account that Redis or the host's own database rejects. Default unknown."`
+	Rejected    alert.Priority    `json:"rejected,omitzero" enum:"warning,unknown" doc:"Priority of an account that Redis or the host's own database rejects. Default unknown."`
 	Check
 	Include    Pattern    `json:"include,omitempty" doc:"Only discovered items whose key matches."`
 	Exclude    Pattern    `json:"exclude,omitempty" doc:"No discovered items whose key matches."`
-	AllowEmpty bool       `json:"allow_empty,omitzero" since:"3" doc:"Finding no items, rows, processes or log files is healthy."`
+	AllowEmpty bool       `json:"allow_empty,omitzero" doc:"Finding no items, rows, processes or log files is healthy."`
 	Thresholds Thresholds `json:"thresholds,omitempty" doc:"By metric name."`
 	Overrides  []Override `json:"overrides,omitempty" doc:"Exceptions for nodes and items. Later ones win."`
-	Uses       []NodeUse  `json:"uses,omitzero" since:"5" doc:"The values and pauses of single nodes."`
+	Uses       []NodeUse  `json:"uses,omitzero" doc:"The values and pauses of single nodes."`
 
-	From *origin.TemplateOrigin `json:"from,omitzero" since:"7" doc:"The template that it belongs to. A write without it keeps it, and {} makes it the site's own."`
+	From *origin.TemplateOrigin `json:"from,omitzero" doc:"The template that it belongs to. A write without it keeps it, and {} makes it the site's own."`
 }
 
 // Override changes a monitor for some nodes or items.
@@ -63,7 +63,7 @@ type Override struct {
 	Key        string            `json:"key,omitempty" doc:"One item, such as a mount point. Default: all."`
 	Disabled   bool              `json:"disabled,omitempty"`
 	Thresholds Thresholds        `json:"thresholds,omitempty"`
-	Link       LinkAlerts        `json:"link,omitzero" since:"8" enum:"alert,quiet" doc:"Whether the lost link of the port in key raises an alert."`
+	Link       LinkAlerts        `json:"link,omitzero" enum:"alert,quiet" doc:"Whether the lost link of the port in key raises an alert."`
 }
 
 // Interval returns Every or its default.

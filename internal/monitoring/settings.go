@@ -50,11 +50,11 @@ type Login struct {
 
 // Client is how an HTTP client reaches a server, and identifies itself.
 type Client struct {
-	Proxy         string          `json:"proxy,omitzero" since:"3" vars:"url" doc:"An http:// or socks5:// URL."`
-	ProxyUser     string          `json:"proxy_user,omitzero" since:"3"`
-	ProxyPassword resource.Secret `json:"proxy_password,omitzero" since:"3"`
-	ClientCert    string          `json:"client_cert,omitzero" since:"3" doc:"A PEM certificate, followed by any intermediate ones."`
-	ClientKey     resource.Secret `json:"client_key,omitzero" since:"3" doc:"The unencrypted PEM key of client_cert."`
+	Proxy         string          `json:"proxy,omitzero" vars:"url" doc:"An http:// or socks5:// URL."`
+	ProxyUser     string          `json:"proxy_user,omitzero"`
+	ProxyPassword resource.Secret `json:"proxy_password,omitzero"`
+	ClientCert    string          `json:"client_cert,omitzero" doc:"A PEM certificate, followed by any intermediate ones."`
+	ClientKey     resource.Secret `json:"client_key,omitzero" doc:"The unencrypted PEM key of client_cert."`
 }
 
 func (c *Client) validate() error {

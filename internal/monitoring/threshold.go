@@ -23,8 +23,8 @@ type Threshold struct {
 	Warning   *float64  `json:"warning,omitempty"`
 	Critical  *float64  `json:"critical,omitempty"`
 	Recover   *float64  `json:"recover,omitempty" doc:"An alert stays open until the value is back within this limit."`
-	Inclusive bool      `json:"inclusive,omitzero" since:"3" doc:"A value equal to warning or critical is a problem too. It does not apply to low."`
-	Low       LowLimits `json:"low,omitzero" since:"3" doc:"Values below these limits are a problem as well."`
+	Inclusive bool      `json:"inclusive,omitzero" doc:"A value equal to warning or critical is a problem too. It does not apply to low."`
+	Low       LowLimits `json:"low,omitzero" doc:"Values below these limits are a problem as well."`
 }
 
 // LowLimits are the lower side of a threshold on both sides.

@@ -24,7 +24,7 @@ type NodeUse struct {
 	Node   futago.FacilityID `json:"node" doc:"One of the monitor's nodes."`
 	Paused bool              `json:"paused,omitempty" doc:"The node is not checked, and keeps its values."`
 	Values map[string]string `json:"values,omitempty" doc:"By field, such as http.contains or thresholds.latency_ms.warning."`
-	HTTP   *OwnHTTP          `json:"http,omitzero" since:"6" doc:"The node's own login, headers and expected status, if the monitor is one HTTP request."`
+	HTTP   *OwnHTTP          `json:"http,omitzero" doc:"The node's own login, headers and expected status, if the monitor is one HTTP request."`
 }
 
 // HasSettings reports whether the node's check differs from that of the other nodes.

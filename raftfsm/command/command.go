@@ -256,7 +256,7 @@ type Report struct {
 	Topic    string          `json:"topic"`
 	Severity futago.Severity `json:"severity"`
 	Message  string          `json:"message"`
-	Fact     *futago.Fact    `json:"fact,omitzero" since:"4"`
+	Fact     *futago.Fact    `json:"fact,omitzero"`
 }
 
 // RecordSwitch records who took over. A further one of the same term fills in

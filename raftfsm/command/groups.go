@@ -27,7 +27,7 @@ type StepGroup struct {
 	// Reports become events of topic [futago.GroupTopic], as "group NAME: REPORT".
 	Reports []string `json:"reports,omitempty"`
 	// Facts has the fact of each report, in the same order.
-	Facts []*futago.Fact `json:"facts,omitzero" since:"4"`
+	Facts []*futago.Fact `json:"facts,omitzero"`
 }
 
 // StepGroupHost takes a host that may run groups a step on, as StepGroup does a group. Before
@@ -37,7 +37,7 @@ type StepGroupHost struct {
 	State   futago.GroupHostState `json:"state"`
 	Term    uint64                `json:"term,omitempty"`
 	Reports []string              `json:"reports,omitempty"`
-	Facts   []*futago.Fact        `json:"facts,omitzero" since:"4"`
+	Facts   []*futago.Fact        `json:"facts,omitzero"`
 }
 
 func (e *StepGroup) toUTC() {

@@ -35,7 +35,7 @@ type StopRuns struct {
 	// Force does not wait for the agents.
 	Force bool `json:"force,omitempty"`
 	// Nodes selects some runs of the batch. The pointer keeps this type comparable.
-	Nodes *[]futago.FacilityID `json:"nodes,omitzero" since:"2"`
+	Nodes *[]futago.FacilityID `json:"nodes,omitzero"`
 }
 
 // TidyRuns ends the orders whose time has run out, and removes runs that were over

@@ -33,13 +33,13 @@ type StepTrigger struct {
 	// Reports become events.
 	Reports []string `json:"reports,omitempty"`
 	// Facts has the fact of each report, in the same order.
-	Facts []*futago.Fact `json:"facts,omitzero" since:"4"`
+	Facts []*futago.Fact `json:"facts,omitzero"`
 	// Missed are the records of the starts that did not take place.
-	Missed []work.Record `json:"missed,omitzero" since:"4"`
+	Missed []work.Record `json:"missed,omitzero"`
 	// Arrived is the record of File, which waits for its session.
-	Arrived *work.Record `json:"arrived,omitzero" since:"6"`
+	Arrived *work.Record `json:"arrived,omitzero"`
 	// Takes is the waiting arrival that this step starts, misses or replaces by Arrived. The step is refused if that no longer waits.
-	Takes string `json:"takes,omitzero" since:"6"`
+	Takes string `json:"takes,omitzero"`
 }
 
 // FileMark is up to which number the reports in an agent's journal were taken.
@@ -47,9 +47,9 @@ type FileMark struct {
 	Journal string `json:"journal"`
 	Number  uint64 `json:"number"`
 	// Consumed adds the file to its node's record.
-	Consumed *record.Doc `json:"consumed,omitzero" since:"5"`
+	Consumed *record.Doc `json:"consumed,omitzero"`
 	// History adds it to the arrivals at its path.
-	History *record.Doc `json:"history,omitzero" since:"6"`
+	History *record.Doc `json:"history,omitzero"`
 }
 
 // PassEvents says that triggers have dealt with all events up to one, so that nobody looks

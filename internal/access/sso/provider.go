@@ -36,7 +36,7 @@ type Provider struct {
 	Groups         []GroupRole     `json:"groups" doc:"The first group that has the user decides the role."`
 	Required       bool            `json:"required,omitempty" doc:"Refuse passwords, except those of the emergency users."`
 	EmergencyUsers []string        `json:"emergency_users,omitzero" doc:"Local users who may always sign in with a password."`
-	AskConsent     bool            `json:"ask_consent,omitzero" since:"5" doc:"Ask for consent at each sign-in, for a provider that otherwise issues no refresh token."`
+	AskConsent     bool            `json:"ask_consent,omitzero" doc:"Ask for consent at each sign-in, for a provider that otherwise issues no refresh token."`
 	SkipTest       bool            `json:"skip_test,omitempty" doc:"Save it even if the provider does not pass its test."`
 }
 

@@ -37,7 +37,7 @@ type session struct {
 	Started  time.Time `json:"started"`
 	Expires  time.Time `json:"expires"`
 	// GroupsInToken says that the latest ID token had the groups, so a token without them is an answer.
-	GroupsInToken bool `json:"groups_in_token,omitzero" since:"7"`
+	GroupsInToken bool `json:"groups_in_token,omitzero"`
 	// RefreshToken is sealed.
 	RefreshToken resource.Secret `json:"refresh_token,omitempty"`
 }

@@ -19,24 +19,24 @@ import (
 type Rule struct {
 	Name        string            `json:"name"`
 	Description string            `json:"description,omitempty"`
-	Runbook     string            `json:"runbook,omitzero" since:"3" doc:"What to do, or a link to it. Messages show it."`
+	Runbook     string            `json:"runbook,omitzero" doc:"What to do, or a link to it. Messages show it."`
 	Disabled    bool              `json:"disabled,omitempty"`
-	Set         string            `json:"set,omitzero" since:"3" doc:"A rule hides events only from later rules of the same set. Rules without it form one set."`
+	Set         string            `json:"set,omitzero" doc:"A rule hides events only from later rules of the same set. Rules without it form one set."`
 	Order       int               `json:"order,omitempty" doc:"Rules are tried by order, then by name. In each set, the first match wins."`
 	On          futago.FacilityID `json:"on,omitempty" doc:"A node or scope. Default: every sender."`
 	Calendar    string            `json:"calendar,omitempty" doc:"Raises alerts only while this calendar operates."`
 	Event       Match             `json:"event"`
 	Clear       *Match            `json:"clear,omitempty" doc:"The event that resolves the alert of the same node and key."`
 	Ignore      bool              `json:"ignore,omitempty" doc:"Raise nothing, and hide the event from later rules of the set."`
-	Discard     bool              `json:"discard,omitzero" since:"7" doc:"Like ignore, and do not store the event unless a rule that is not later in order matches it."`
+	Discard     bool              `json:"discard,omitzero" doc:"Like ignore, and do not store the event unless a rule that is not later in order matches it."`
 	Priority    alert.Priority    `json:"priority,omitempty" enum:"critical,warning,unknown,info" doc:"Default: warning. info notifies without opening an alert."`
-	Again       bool              `json:"again,omitzero" since:"3" doc:"Notify further matches while the alert is open."`
+	Again       bool              `json:"again,omitzero" doc:"Notify further matches while the alert is open."`
 	Key         string            `json:"key,omitempty" doc:"A template. Default: the capture named key, or a trap's ifIndex."`
 	Message     string            `json:"message,omitempty" doc:"A template. Default: the event's text."`
-	Detail      string            `json:"detail,omitzero" since:"3" doc:"A template for text below the message, such as the original line."`
-	Recovery    string            `json:"recovery,omitzero" since:"8" doc:"A template for the message of clear. Default: that event's text."`
-	Condition   Condition         `json:"condition,omitzero" since:"8" enum:"link,sensor,on-battery,restart,bgp,ospf" doc:"What a poll of the node or another rule also reports. Their alerts then share one message and one recovery."`
-	Part        string            `json:"part,omitzero" since:"8" doc:"A template for the port's name or index, the OID of the sensor's state, or the neighbour's addresses. Default: the key."`
+	Detail      string            `json:"detail,omitzero" doc:"A template for text below the message, such as the original line."`
+	Recovery    string            `json:"recovery,omitzero" doc:"A template for the message of clear. Default: that event's text."`
+	Condition   Condition         `json:"condition,omitzero" enum:"link,sensor,on-battery,restart,bgp,ospf" doc:"What a poll of the node or another rule also reports. Their alerts then share one message and one recovery."`
+	Part        string            `json:"part,omitzero" doc:"A template for the port's name or index, the OID of the sensor's state, or the neighbour's addresses. Default: the key."`
 	Threshold   *Threshold        `json:"threshold,omitempty"`
 	Count       *Count            `json:"count,omitempty"`
 	Absent      futago.Duration   `json:"absent,omitempty" doc:"Raise when no event has matched for this long."`
@@ -52,7 +52,7 @@ type Match struct {
 	Trap     string        `json:"trap,omitempty" doc:"The name or OID of an SNMP trap."`
 	Pattern  Pattern       `json:"pattern,omitempty" doc:"A regular expression (RE2)."`
 	Exclude  Pattern       `json:"exclude,omitempty" doc:"A regular expression that must not match."`
-	Text     string        `json:"text,omitzero" since:"3" doc:"A template for the only text that pattern and exclude are tried on."`
+	Text     string        `json:"text,omitzero" doc:"A template for the only text that pattern and exclude are tried on."`
 }
 
 // Threshold derives the priority from a number in the event.

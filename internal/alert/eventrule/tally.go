@@ -30,7 +30,7 @@ type tally struct {
 	Waiting time.Time `json:"waiting,omitzero"`
 	Overdue bool      `json:"overdue,omitempty"`
 	// Sender is what the stamps of the counted events have shown.
-	Sender senderClock `json:"sender,omitzero" since:"7"`
+	Sender senderClock `json:"sender,omitzero"`
 }
 
 type bucket struct {

@@ -32,11 +32,11 @@ type Channel struct {
 	Text        string          `json:"text,omitempty" doc:"Go template of the text."`
 	Timeout     futago.Duration `json:"timeout,omitempty" doc:"The time limit of one attempt. Default 30s."`
 	CA          string          `json:"ca,omitempty" doc:"PEM certificates to trust besides the system's."`
-	Language    string          `json:"language,omitzero" since:"3" enum:"en,ja" doc:"The language of the default subject and text. Default en."`
-	TimeZone    string          `json:"time_zone,omitzero" since:"3" doc:"The zone of the times in the text, such as Asia/Tokyo. Default: the manager's."`
-	ConsoleURL  string          `json:"console_url,omitzero" since:"3" doc:"The start of links. Default: the floating address, or the manager's own."`
-	Acknowledge bool            `json:"acknowledge,omitzero" since:"4" doc:"Messages have a link with which any reader can acknowledge the alert, without a sign-in."`
-	LinkSerial  string          `json:"link_serial,omitzero" since:"4" doc:"Set by Futago, so that revoked links stay invalid."`
+	Language    string          `json:"language,omitzero" enum:"en,ja" doc:"The language of the default subject and text. Default en."`
+	TimeZone    string          `json:"time_zone,omitzero" doc:"The zone of the times in the text, such as Asia/Tokyo. Default: the manager's."`
+	ConsoleURL  string          `json:"console_url,omitzero" doc:"The start of links. Default: the floating address, or the manager's own."`
+	Acknowledge bool            `json:"acknowledge,omitzero" doc:"Messages have a link with which any reader can acknowledge the alert, without a sign-in."`
+	LinkSerial  string          `json:"link_serial,omitzero" doc:"Set by Futago, so that revoked links stay invalid."`
 
 	Mail         *Mail         `json:"mail,omitempty"`
 	Webhook      *Webhook      `json:"webhook,omitempty"`
@@ -44,7 +44,7 @@ type Channel struct {
 	Syslog       *Syslog       `json:"syslog,omitempty"`
 	Command      *Command      `json:"command,omitempty"`
 	Job          *Job          `json:"job,omitempty"`
-	Heartbeat    *Heartbeat    `json:"heartbeat,omitzero" since:"3"`
+	Heartbeat    *Heartbeat    `json:"heartbeat,omitzero"`
 }
 
 type transport interface {

@@ -18,7 +18,7 @@ type Job struct {
 	Unit          futago.JobID      `json:"unit"`
 	Job           futago.JobID      `json:"job,omitempty" doc:"Start only this part of the unit."`
 	OnRecovery    bool              `json:"on_recovery,omitempty" doc:"Also start it when an alert resolves."`
-	TriggerValues map[string]string `json:"trigger_values,omitzero" since:"3" doc:"Go templates that add or replace trigger variables, by name."`
+	TriggerValues map[string]string `json:"trigger_values,omitzero" doc:"Go templates that add or replace trigger variables, by name."`
 }
 
 const (

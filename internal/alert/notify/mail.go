@@ -20,8 +20,8 @@ type Mail struct {
 	Servers  []string        `json:"servers" doc:"host:port. The next one is tried when one fails."`
 	From     string          `json:"from"`
 	To       []string        `json:"to"`
-	CC       []string        `json:"cc,omitzero" since:"3"`
-	HELO     string          `json:"helo,omitzero" since:"3" doc:"The name in the SMTP greeting. Default: the host's name, completed with the sender's domain."`
+	CC       []string        `json:"cc,omitzero"`
+	HELO     string          `json:"helo,omitzero" doc:"The name in the SMTP greeting. Default: the host's name, completed with the sender's domain."`
 	Security string          `json:"security,omitempty" enum:"starttls,tls,none" doc:"Default: tls on port 465, none on loopback, otherwise starttls."`
 	User     string          `json:"user,omitempty"`
 	Password resource.Secret `json:"password,omitempty"`

@@ -21,7 +21,7 @@ type Syslog struct {
 	Address  string `json:"address" doc:"host:port"`
 	Protocol string `json:"protocol,omitempty" enum:"udp,tcp,tls" doc:"Default udp."`
 	Facility int    `json:"facility,omitempty" doc:"1 to 23. Default 16 (local0)."`
-	Framing  string `json:"framing,omitzero" since:"3" enum:"octet-counting,newline" doc:"Over tcp and tls. Default octet-counting."`
+	Framing  string `json:"framing,omitzero" enum:"octet-counting,newline" doc:"Over tcp and tls. Default octet-counting."`
 }
 
 func (s *Syslog) validate() error {

@@ -33,9 +33,9 @@ type Object struct {
 	OID    string `json:"oid"`
 	Trap   bool   `json:"trap,omitempty"`
 	Labels Labels `json:"labels,omitempty"`
-	Format string `json:"format,omitzero" since:"7" enum:"mac,date" doc:"What the octets of its values are."`
+	Format string `json:"format,omitzero" enum:"mac,date" doc:"What the octets of its values are."`
 	// NoReading is absent from the modules that an earlier release has compiled.
-	NoReading bool `json:"no_reading,omitzero" since:"8" doc:"It has labels, and is not read-only: a setting, an index, or only part of traps."`
+	NoReading bool `json:"no_reading,omitzero" doc:"It has labels, and is not read-only: a setting, an index, or only part of traps."`
 }
 
 // Traps counts the module's notifications.

@@ -43,7 +43,7 @@ type Device struct {
 	Timeout  futago.Duration            `json:"timeout,omitempty" doc:"For one call of the agent. Default 1m."`
 	Delay    futago.Duration            `json:"delay,omitempty" doc:"How much longer a standby waits before it powers off a running leader. Default 5s."`
 	StayOff  bool                       `json:"stay_off,omitempty" doc:"Do not power the host on again after fencing it."`
-	Restored bool                       `json:"restored,omitzero" since:"4" doc:"Set by a restore. The device is not used until you have checked which host it controls, and removed this."`
+	Restored bool                       `json:"restored,omitzero" doc:"Set by a restore. The device is not used until you have checked which host it controls, and removed this."`
 }
 
 // Devices is the declared kind.

@@ -53,7 +53,7 @@ type Day struct {
 	// Named says that a start by hand was given this date.
 	Named bool `json:"named,omitempty"`
 	// Begun says that a session was started for this business day, which may still be stored.
-	Begun bool `json:"begun,omitzero" since:"6"`
+	Begun bool `json:"begun,omitzero"`
 	// Hours count the sessions that started on this date in UTC.
 	Hours []Tally `json:"hours,omitempty"`
 }

@@ -103,7 +103,7 @@ type JobRecord struct {
 	// Nested is the unit that it started, while it follows that work because it failed.
 	Nested futago.JobID `json:"nested,omitempty"`
 	// Lost says that a lost part of the history may have run it. It is then unknown, or as its agents remember it.
-	Lost bool `json:"lost,omitzero" since:"7" doc:"A lost part of the history may have run it, so it is unknown or as its agents remember it."`
+	Lost bool `json:"lost,omitzero" doc:"A lost part of the history may have run it, so it is unknown or as its agents remember it."`
 
 	// begun says that a session has started the job, which has no result of that yet.
 	begun bool
@@ -123,8 +123,8 @@ type Waiver struct {
 	Comment string    `json:"comment,omitempty"`
 	At      time.Time `json:"at"`
 	// Session is the one that has superseded the work. Recovery says that it did all of it, on the same business day.
-	Session  string `json:"session,omitzero" since:"5"`
-	Recovery bool   `json:"recovery,omitzero" since:"5"`
+	Session  string `json:"session,omitzero"`
+	Recovery bool   `json:"recovery,omitzero"`
 }
 
 // Record is one piece of work.
@@ -149,7 +149,7 @@ type Record struct {
 	// Start is [Owed] for a missed start, and [Unknown] for one between a backup and its restore.
 	Start State `json:"start,omitempty"`
 	// Obstacle is why the start was missed.
-	Obstacle *futago.Fact `json:"obstacle,omitzero" since:"4"`
+	Obstacle *futago.Fact `json:"obstacle,omitzero"`
 
 	// First and Latest are its own sessions.
 	First  string `json:"first,omitempty"`
@@ -164,7 +164,7 @@ type Record struct {
 	Troubled bool    `json:"troubled,omitempty"`
 	Waiver   *Waiver `json:"waiver,omitempty"`
 	// RanAfter are the jobs that have run after a failure in the latest session, and name no job that they undo.
-	RanAfter []futago.JobID `json:"ran_after,omitzero" since:"6"`
+	RanAfter []futago.JobID `json:"ran_after,omitzero"`
 
 	Alerts Alerts `json:"alerts,omitzero"`
 
@@ -180,7 +180,7 @@ type Alerts struct {
 	Priority string `json:"priority,omitempty"`
 	// Failure describes the failure that was notified last, which was in Session.
 	Failure     string       `json:"failure,omitempty"`
-	FailureFact *futago.Fact `json:"failure_fact,omitzero" since:"4"`
+	FailureFact *futago.Fact `json:"failure_fact,omitzero"`
 	// Message is the alert's.
 	Message string `json:"message,omitempty"`
 	Session string `json:"session,omitempty"`
@@ -194,13 +194,13 @@ type Alerts struct {
 	Unproven bool `json:"unproven,omitempty"`
 
 	// Owner and StartOwner name its job-failed and job-not-started alerts, if other work opened those.
-	Owner      string `json:"owner,omitzero" since:"5"`
-	StartOwner string `json:"start_owner,omitzero" since:"5"`
+	Owner      string `json:"owner,omitzero"`
+	StartOwner string `json:"start_owner,omitzero"`
 	// Inner is the unit of its job-failed alert, if that is the alert of nested work.
-	Inner futago.JobID `json:"inner,omitzero" since:"5"`
+	Inner futago.JobID `json:"inner,omitzero"`
 	// Problems are the jobs that have failed, each with its kind of cause. Nodes are where.
-	Problems []string            `json:"problems,omitzero" since:"5"`
-	Nodes    []futago.FacilityID `json:"nodes,omitzero" since:"5"`
+	Problems []string            `json:"problems,omitzero"`
+	Nodes    []futago.FacilityID `json:"nodes,omitzero"`
 }
 
 // New returns the empty record of a session's work.

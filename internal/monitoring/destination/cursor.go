@@ -13,7 +13,7 @@ type Cursor struct {
 	Samples bool   `json:"samples,omitempty"`
 	Last    uint64 `json:"last"`
 	// NextRepeats is the first event whose repeats are not sent yet. It is 0 without [Destination.Details].
-	NextRepeats uint64 `json:"next_repeats,omitzero" since:"7"`
+	NextRepeats uint64 `json:"next_repeats,omitzero"`
 }
 
 // Cursors are stored under their destinations' names.

@@ -34,7 +34,7 @@ type Destination struct {
 	ClickHouse  *ClickHouse     `json:"clickhouse,omitempty" doc:"Events, by ClickHouse's HTTP interface."`
 	Syslog      *SyslogReceiver `json:"syslog,omitempty" doc:"Events, as RFC 5424 messages over TCP."`
 	Backfill    bool            `json:"backfill,omitempty" doc:"A new destination of events starts with the oldest stored one."`
-	Details     bool            `json:"details,omitzero" since:"7" doc:"Events also carry their sender's address, the names of MIBs and later repeats."`
+	Details     bool            `json:"details,omitzero" doc:"Events also carry their sender's address, the names of MIBs and later repeats."`
 	monitoring.Trust
 }
 
@@ -56,15 +56,15 @@ type RemoteWrite struct {
 type ClickHouse struct {
 	Server
 	Table string `json:"table,omitempty" doc:"TABLE or DATABASE.TABLE. Default futago_events."`
-	Site  string `json:"site,omitzero" since:"6" doc:"Fills the column site, so that several clusters can share a table."`
+	Site  string `json:"site,omitzero" doc:"Fills the column site, so that several clusters can share a table."`
 }
 
 // SyslogReceiver is a syslog server.
 type SyslogReceiver struct {
 	Address  string `json:"address" doc:"host:port"`
 	TLS      bool   `json:"tls,omitempty"`
-	Framing  string `json:"framing,omitzero" since:"3" enum:"octet-counting,newline" doc:"Default octet-counting."`
-	Original bool   `json:"original,omitzero" since:"3" doc:"Forward syslog events with their own facility, time, host, application and structured data."`
+	Framing  string `json:"framing,omitzero" enum:"octet-counting,newline" doc:"Default octet-counting."`
+	Original bool   `json:"original,omitzero" doc:"Forward syslog events with their own facility, time, host, application and structured data."`
 }
 
 // Destinations is the declared kind.

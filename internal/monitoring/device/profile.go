@@ -58,8 +58,8 @@ type Source struct {
 	State   *State            `json:"state,omitempty"`
 	Limits  *Limits           `json:"limits,omitempty" doc:"The device's own limits of the only value."`
 	// Further keeps a new shipped source from the monitors of earlier templates.
-	Further bool `json:"further,omitzero" since:"8" doc:"Only monitors with all_states read this sensor."`
-	Summary bool `json:"summary,omitzero" since:"8" doc:"Its state sums up the device, so it raises no alert while another sensor is as bad."`
+	Further bool `json:"further,omitzero" doc:"Only monitors with all_states read this sensor."`
+	Summary bool `json:"summary,omitzero" doc:"Its state sums up the device, so it raises no alert while another sensor is as bad."`
 }
 
 // State gives labels to the values of an expression. A value without one is no data.
@@ -69,11 +69,11 @@ type State struct {
 	Warning  map[string]string `json:"warning,omitempty"`
 	Critical map[string]string `json:"critical,omitempty"`
 	Absent   map[string]string `json:"absent,omitempty" doc:"An empty slot: a failure only if the part was there before."`
-	Neutral  map[string]string `json:"neutral,omitzero" since:"8" doc:"Neither healthy nor a fault: the sensor is not monitored meanwhile."`
+	Neutral  map[string]string `json:"neutral,omitzero" doc:"Neither healthy nor a fault: the sensor is not monitored meanwhile."`
 	// OnBattery joins the alert with those of the rules whose condition is on-battery.
-	OnBattery   string            `json:"on_battery,omitzero" since:"8" doc:"The value that says that a UPS has lost its input power."`
-	BatteryTest string            `json:"battery_test,omitzero" since:"8" doc:"The value that says that a UPS tests its battery. Its events of running on battery then notify nobody."`
-	Detail      map[string]string `json:"detail,omitzero" since:"8" doc:"Expressions by metric, for the message of a fault. They are not stored."`
+	OnBattery   string            `json:"on_battery,omitzero" doc:"The value that says that a UPS has lost its input power."`
+	BatteryTest string            `json:"battery_test,omitzero" doc:"The value that says that a UPS tests its battery. Its events of running on battery then notify nobody."`
+	Detail      map[string]string `json:"detail,omitzero" doc:"Expressions by metric, for the message of a fault. They are not stored."`
 }
 
 // Limits are expressions. A value beyond one is a problem; a limit that is missing or 0 is ignored.

@@ -22,7 +22,7 @@ type replaced struct {
 	Monitors map[string]pace           `json:"monitors,omitempty"`
 	// Nodes were removed.
 	Nodes []futago.FacilityID `json:"nodes,omitempty"`
-	Moves []Move              `json:"moves,omitempty" since:"5"`
+	Moves []Move              `json:"moves,omitempty"`
 }
 
 // pace is how often a monitor checks, and how long a check may take.

@@ -32,7 +32,7 @@ type Template struct {
 	Down        string      `json:"down,omitempty" doc:"The monitor whose critical alert withholds the node's other alerts, or agent-connection."`
 	Service     bool        `json:"service,omitempty" doc:"down withholds only the alerts of this template's monitors."`
 	Discover    []string    `json:"discover,omitempty" doc:"Discovery proposes the template for hosts with all these traits, such as snmp, port-6379 or runs-nginx. no- negates one, and | separates alternatives."`
-	Grant       string      `json:"grant,omitzero" since:"7" doc:"The statements that create the account of its checks, with {{user}}, {{password}} and {{host}}."`
+	Grant       string      `json:"grant,omitzero" doc:"The statements that create the account of its checks, with {{user}}, {{password}} and {{host}}."`
 }
 
 // Member is a monitor that has no target yet.

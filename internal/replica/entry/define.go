@@ -15,9 +15,9 @@ type Define struct {
 	DryRun bool `json:"dry_run,omitempty"`
 	// Records is applied with the parts, and makes them a step of its sequence. The parts
 	// may then set or remove objects of any kind.
-	Records *record.Batch `json:"records,omitzero" since:"3"`
+	Records *record.Batch `json:"records,omitzero"`
 	// Beside is a step of another sequence, which is applied with Records.
-	Beside *record.Batch `json:"beside,omitzero" since:"6"`
+	Beside *record.Batch `json:"beside,omitzero"`
 }
 
 // Type implements [Payload].

@@ -20,8 +20,8 @@ type LoseHistory struct {
 	// Parted is set for an abandoned history, and is when the two parted. At is then when it ended.
 	Parted time.Time `json:"parted,omitzero"`
 	// Reverted says that an agent has shown the loss from Parted until At. It concerns only the work of Units.
-	Reverted bool           `json:"reverted,omitzero" since:"7"`
-	Units    []futago.JobID `json:"units,omitzero" since:"7"`
+	Reverted bool           `json:"reverted,omitzero"`
+	Units    []futago.JobID `json:"units,omitzero"`
 }
 
 // Type implements [Payload].

@@ -20,10 +20,10 @@ type TemplateOrigin struct {
 	Former     string   `json:"former,omitempty" doc:"The name that it had until a monitor of the site's own took that name."`
 	Candidates []string `json:"candidates,omitempty" doc:"Instead of template: the templates that may have created it in an earlier release."`
 
-	Use        string `json:"use,omitzero" since:"8" doc:"The name of the node's use, if it has the template for a further service."`
-	Standalone bool   `json:"standalone,omitzero" since:"8" doc:"The node has this copy by itself, because the scope with the template's name is the site's own."`
-	Replaces   bool   `json:"replaces,omitzero" since:"8" doc:"This copy checks its node in place of the template's shared monitor."`
-	Exported   string `json:"exported,omitzero" since:"8" doc:"The earlier version that the monitor has in the applied files. The cluster keeps that definition."`
+	Use        string `json:"use,omitzero" doc:"The name of the node's use, if it has the template for a further service."`
+	Standalone bool   `json:"standalone,omitzero" doc:"The node has this copy by itself, because the scope with the template's name is the site's own."`
+	Replaces   bool   `json:"replaces,omitzero" doc:"This copy checks its node in place of the template's shared monitor."`
+	Exported   string `json:"exported,omitzero" doc:"The earlier version that the monitor has in the applied files. The cluster keeps that definition."`
 }
 
 // Owner returns the name of the template, or "" for an object that belongs to none.

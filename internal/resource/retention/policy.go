@@ -70,10 +70,10 @@ type AlertLimits struct {
 
 // RunLimits limit runs and job sessions.
 type RunLimits struct {
-	Days        int64 `json:"days,omitzero" since:"3" doc:"How long to keep runs, with their output. Default: runs.keep of the leader's host."`
-	SessionDays int64 `json:"session_days,omitzero" since:"3" doc:"How long to keep job sessions, with each job's times and results. Default: as long as runs."`
+	Days        int64 `json:"days,omitzero" doc:"How long to keep runs, with their output. Default: runs.keep of the leader's host."`
+	SessionDays int64 `json:"session_days,omitzero" doc:"How long to keep job sessions, with each job's times and results. Default: as long as runs."`
 	MaxMiB      int64 `json:"max_mib,omitempty" doc:"0 means no limit."`
-	LogMiB      int64 `json:"log_mib,omitzero" since:"6" doc:"Disk space on each manager for the compressed logs of runs. Above it the oldest are deleted. Default 1024."`
+	LogMiB      int64 `json:"log_mib,omitzero" doc:"Disk space on each manager for the compressed logs of runs. Above it the oldest are deleted. Default 1024."`
 }
 
 // LogBytes returns the quota of the runs' logs.

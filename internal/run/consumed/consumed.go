@@ -78,9 +78,9 @@ func (f File) ArrivedAt() time.Time {
 type Entry struct {
 	File
 	// Arrival is the work that the file's trigger has recorded for it, if any.
-	Arrival string `json:"arrival,omitzero" since:"6"`
+	Arrival string `json:"arrival,omitzero"`
 	// Changed says that the file has changed in place since.
-	Changed bool `json:"changed,omitzero" since:"6"`
+	Changed bool `json:"changed,omitzero"`
 }
 
 // Claim asks for the record of a watch. Repeating it changes nothing.
@@ -102,10 +102,10 @@ type Holder struct {
 	Path string `json:"path"`
 	Edit Edit   `json:"edit,omitzero"`
 	// Watch is the one that the record is for. It is zero while the record is being deleted.
-	Watch futago.FileWatch `json:"watch,omitzero" since:"6"`
+	Watch futago.FileWatch `json:"watch,omitzero"`
 	// Added and Removed are when that watch began and when its trigger was removed, by the leader's clock.
-	Added   time.Time `json:"added,omitzero" since:"6"`
-	Removed time.Time `json:"removed,omitzero" since:"6"`
+	Added   time.Time `json:"added,omitzero"`
+	Removed time.Time `json:"removed,omitzero"`
 }
 
 // Edit is the last change of a watch's file name pattern. For the files that only the new

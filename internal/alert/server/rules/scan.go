@@ -36,7 +36,7 @@ type cursor struct {
 	Floor  uint64            `json:"floor"`
 	Counts map[uint64]uint64 `json:"counts,omitempty"`
 	// Provisional is from [eventrule.State.Provisional].
-	Provisional []uint64 `json:"provisional,omitzero" since:"7"`
+	Provisional []uint64 `json:"provisional,omitzero"`
 }
 
 const (

@@ -31,7 +31,7 @@ type Arrival struct {
 	// Triggers are those that have reported it.
 	Triggers []string `json:"triggers"`
 	// LostAs has the IDs that its work had in a lost history, where another host of the node reported it.
-	LostAs []string `json:"lost_as,omitempty" since:"8"`
+	LostAs []string `json:"lost_as,omitempty"`
 }
 
 // HistoryKey identifies the node and path of some work's file.

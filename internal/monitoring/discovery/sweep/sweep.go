@@ -62,7 +62,7 @@ type FoundHost struct {
 	Traits      []string          `json:"traits,omitempty" doc:"What it answered, as templates name it."`
 	Inventory   *futago.Inventory `json:"inventory,omitempty"`
 	// OtherHostKeys are the fingerprints of its SSH server beside that in Inventory.
-	OtherHostKeys []string     `json:"other_host_keys,omitempty" since:"4"`
+	OtherHostKeys []string     `json:"other_host_keys,omitempty"`
 	Credential    string       `json:"credential,omitempty" doc:"The one that it accepted."`
 	SNMPVersion   string       `json:"snmp_version,omitempty"`
 	Addresses     []netip.Addr `json:"addresses,omitempty" doc:"All that it reports for itself."`

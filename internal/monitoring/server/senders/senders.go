@@ -49,7 +49,7 @@ type steadySender struct {
 	// Silent says that its alert was raised. If that is closed, an operator has retired the sender.
 	Silent bool `json:"silent,omitempty"`
 	// Quiet is how long it has been late, without the outages. The next leader continues from it.
-	Quiet time.Duration `json:"quiet,omitzero" since:"6"`
+	Quiet time.Duration `json:"quiet,omitzero"`
 }
 
 const steadySenders record.Class[steadySender] = "steady sender"

@@ -19,7 +19,7 @@ type session struct {
 	Command  string `json:"command,omitempty"` // over SSH, its process ID
 	Script   string `json:"script,omitempty"`  // a temporary file on the node
 	// Directory holds the output and status of a run over SSH that is detached from its session.
-	Directory string `json:"directory,omitzero" since:"5"`
+	Directory string `json:"directory,omitzero"`
 	// Output is a checkpoint of stdout and stderr.
 	Output [2]futago.Output `json:"output,omitzero"`
 }
