@@ -8,7 +8,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/processlog"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // Backend is what the API needs of the manager. Methods are safe for concurrent
@@ -47,12 +47,8 @@ type Backend interface {
 
 	// Calendars are in the order of their names.
 	Calendars(ctx context.Context) ([]futago.CalendarState, error)
-	Calendar(ctx context.Context, name string) (futago.Calendar, error)
 	// CalendarMonth returns the days of the month that a day is in.
 	CalendarMonth(ctx context.Context, name string, of futago.Date) ([]futago.CalendarDay, error)
-	// PutCalendar creates a calendar or replaces one.
-	PutCalendar(ctx context.Context, a Actor, c futago.Calendar) error
-	DeleteCalendar(ctx context.Context, a Actor, name string) error
 
 	// Repository returns the present nodes and scopes; secrets are sealed in it.
 	Repository(ctx context.Context) (*node.Index, error)
@@ -127,14 +123,5 @@ type Backend interface {
 	AgentBackend
 }
 
-// Actor is who asks for a change: the name for the record, and the proposal id
-// that makes a repetition of the same request harmless (from the
-// Idempotency-Key header, or made for the request).
-type Actor struct {
-	Name     string
-	Proposal command.ID
-	// Local marks the operator at this host's own socket, whose change a
-	// standby forwards instead of naming the leader, for there are no
-	// credentials of the operator's to use there.
-	Local bool
-}
+// Actor is who asks for a change.
+type Actor = service.Actor

@@ -16,7 +16,13 @@ import (
 
 // calendarBackend keeps the calendar routes working with another program's Backend,
 // which has no services.
-type calendarBackend struct{ Backend }
+type calendarBackend struct{ calendarStore }
+
+type calendarStore interface {
+	Calendar(ctx context.Context, name string) (futago.Calendar, error)
+	PutCalendar(ctx context.Context, a Actor, c futago.Calendar) error
+	DeleteCalendar(ctx context.Context, a Actor, name string) error
+}
 
 func (calendarBackend) ListObjects(context.Context, resource.Kind, record.Range) ([]resource.Object, error) {
 	return nil, rest.ErrUnsupported

@@ -59,7 +59,8 @@ func (a *API) backend(ctx context.Context) Backend { return a.view(ctx).Backend 
 // objects returns the declared kinds. Another program's Backend has only calendars.
 func (v view) objects() service.Objects {
 	if v.services.Objects == nil {
-		return calendarBackend{v.Backend}
+		calendars, _ := v.Backend.(calendarStore)
+		return calendarBackend{calendars}
 	}
 	return v.services.Objects
 }

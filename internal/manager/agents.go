@@ -9,11 +9,11 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/unsaferules"
 	"github.com/futago/futago/internal/run/capability"
 	"github.com/futago/futago/internal/run/server/agents"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -68,7 +68,7 @@ func (s backend) enrolled(id string) (a futago.Agent, err error) {
 	}
 }
 
-func (s backend) RemoveAgent(ctx context.Context, a httpapi.Actor, id string) error {
+func (s backend) RemoveAgent(ctx context.Context, a service.Actor, id string) error {
 	if err := checkNoGroupNeeds(ctx, s, id); err != nil {
 		return err
 	}

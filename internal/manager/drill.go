@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/controllerlink"
 	"github.com/futago/futago/internal/host/governor"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -17,7 +17,7 @@ const drillDelay = 200 * time.Millisecond
 
 // Drill strikes this leader. What kills or freezes its process is its controller, which
 // heeds nobody else.
-func (s backend) Drill(ctx context.Context, a httpapi.Actor, kind futago.DrillKind, force bool) (d futago.Drill, err error) {
+func (s backend) Drill(ctx context.Context, a service.Actor, kind futago.DrillKind, force bool) (d futago.Drill, err error) {
 	m := s.m
 	if !m.acting() {
 		id, api := s.Leader()

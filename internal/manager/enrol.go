@@ -10,10 +10,10 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/cluster/enrol"
 	"github.com/futago/futago/internal/cluster/member"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -99,7 +99,7 @@ func (s backend) certify(ctx context.Context, key member.AgentKey, token *futago
 	now := s.m.now()
 	if until := now.AddDate(agentYears, 0, 0).UTC().Truncate(time.Second); until.Sub(a.ExpiresAt) > 24*time.Hour {
 		a.ExpiresAt = until
-		err = s.propose(ctx, &command.PutAgent{Agent: a, Token: token}, httpapi.Actor{Name: "agent " + a.Name, Proposal: newProposalID()})
+		err = s.propose(ctx, &command.PutAgent{Agent: a, Token: token}, service.Actor{Name: "agent " + a.Name, Proposal: newProposalID()})
 		if err != nil {
 			return out, err
 		}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/controllerlink"
@@ -49,7 +48,7 @@ func (m *Manager) TidyTransfers(ctx context.Context, before time.Time) error {
 
 // Propose brings an entry into the log, past the checks of the API.
 func (m *Manager) Propose(ctx context.Context, p command.Proposal) error {
-	return backend{m}.propose(ctx, p, httpapi.Actor{Name: "eve", Local: true, Proposal: newProposalID()})
+	return backend{m}.propose(ctx, p, service.Actor{Name: "eve", Local: true, Proposal: newProposalID()})
 }
 
 // GroupState is what the log has of a group.
@@ -89,7 +88,7 @@ func (m *Manager) Reseal(ctx context.Context) ([]futago.JobUnit, []futago.Trigge
 	if err != nil {
 		return nil, nil, err
 	}
-	err = m.resealStored(ctx, ses.replica)
+	err = m.jobSecrets().ResealStored(ctx, ses.replica)
 	units, unitsErr := ses.store.JobUnits(ctx)
 	all, triggersErr := ses.store.Triggers(ctx)
 	return units, all, errors.Join(err, unitsErr, triggersErr)
@@ -127,7 +126,7 @@ func (m *Manager) Stored(ctx context.Context, class, name string) ([]byte, error
 
 // OrderInClear orders a run as a release before 0.7.0 did, without sealing its secrets.
 func (m *Manager) OrderInClear(ctx context.Context, b futago.RunBatch, node futago.FacilityID) error {
-	return backend{m}.propose(ctx, &command.OrderRuns{Batch: b, Nodes: []futago.FacilityID{node}}, httpapi.Actor{Name: "test", Proposal: newProposalID()})
+	return backend{m}.propose(ctx, &command.OrderRuns{Batch: b, Nodes: []futago.FacilityID{node}}, service.Actor{Name: "test", Proposal: newProposalID()})
 }
 
 // EndWithOutput stores output that no agent has masked.

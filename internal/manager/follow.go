@@ -87,7 +87,7 @@ func (f *runFollower) look(ctx context.Context) (futago.RunState, error) {
 		return "", err
 	}
 	batch, node := futago.CutRunName(f.name)
-	p, err := f.Runs(ctx, futago.RunQuery{Batch: batch, Facility: node, Limit: 1})
+	p, err := f.m.runs().Runs(ctx, futago.RunQuery{Batch: batch, Facility: node, Limit: 1})
 	switch {
 	case err != nil:
 		return "", err
@@ -183,7 +183,7 @@ func (f *runFollower) pass(p futago.OutputPart) error {
 
 // rest passes what the result has and the agent did not send, and tells of the end.
 func (f *runFollower) rest(ctx context.Context) error {
-	r, err := f.Run(ctx, f.name)
+	r, err := f.m.runs().Run(ctx, f.name)
 	if err != nil {
 		return err
 	}

@@ -33,20 +33,9 @@ func (o orders) sealFound(ctx context.Context, r *futago.RunResult) error {
 			continue
 		}
 		value = strings.ReplaceAll(strings.TrimSuffix(value, "\r"), "\x00", "")
-		if r.Captured[name], err = o.m.sealForJobs(value); err != nil {
+		if r.Captured[name], err = o.m.jobSecrets().Seal(value); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// maskFound returns a run's values with the sealed ones hidden, because any order could have those opened.
-func maskFound(values map[string]string) map[string]string {
-	values = maps.Clone(values)
-	for key, value := range values {
-		if futago.Secret(value).Sealed() {
-			values[key] = futago.Masked
-		}
-	}
-	return values
 }

@@ -8,15 +8,16 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/placement"
 	"github.com/futago/futago/internal/failover/server/coordinator"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -71,12 +72,12 @@ func isOwn(name string, err error) bool {
 	return name == futago.ManagersGroup && futago.CodeOf(err) == futago.CodeNotFound
 }
 
-func (s backend) PutGroup(ctx context.Context, a httpapi.Actor, g futago.Group) error {
-	return setObjects(ctx, s, a, kinds.Groups, given(g))
+func (s backend) PutGroup(ctx context.Context, a service.Actor, g futago.Group) error {
+	return serve.SetObjects(ctx, s.m.services.Host, a, kinds.Groups, serve.Given(g))
 }
 
-func (s backend) DeleteGroup(ctx context.Context, a httpapi.Actor, name string) error {
-	err := removeObject(ctx, s, a, kinds.Groups, name)
+func (s backend) DeleteGroup(ctx context.Context, a service.Actor, name string) error {
+	err := s.m.services.RemoveObject(ctx, a, kinds.Groups, name)
 	if isOwn(name, err) {
 		return errBuiltIn("deleted")
 	}
@@ -84,7 +85,7 @@ func (s backend) DeleteGroup(ctx context.Context, a httpapi.Actor, name string) 
 }
 
 // OperateGroup implements [httpapi.GroupBackend].
-func (s backend) OperateGroup(ctx context.Context, a httpapi.Actor, name string, w futago.GroupWord) error {
+func (s backend) OperateGroup(ctx context.Context, a service.Actor, name string, w futago.GroupWord) error {
 	confirmed, err := s.confirmOff(ctx, a, name, w)
 	if err != nil {
 		return err
@@ -132,7 +133,7 @@ var errNotAwaited = errors.New("no group waits for that host")
 
 // confirmOff ends the waits of all groups for a host that a lost history has left behind, if a
 // release confirms that it is off. It reports whether there was such a wait.
-func (s backend) confirmOff(ctx context.Context, a httpapi.Actor, group string, w futago.GroupWord) (confirmed bool, _ error) {
+func (s backend) confirmOff(ctx context.Context, a service.Actor, group string, w futago.GroupWord) (confirmed bool, _ error) {
 	if w.Verb != "release" || w.Host == "" {
 		return false, nil
 	}
@@ -194,7 +195,7 @@ func (s *session) groupHosts(ctx context.Context) ([]futago.GroupHostState, erro
 }
 
 // OperateGroupHost implements [httpapi.GroupBackend].
-func (s backend) OperateGroupHost(ctx context.Context, a httpapi.Actor, id futago.MemberID, w futago.GroupHostWord) error {
+func (s backend) OperateGroupHost(ctx context.Context, a service.Actor, id futago.MemberID, w futago.GroupHostWord) error {
 	return s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
 		list, err := ses.groupHosts(ctx)
 		if err != nil {
@@ -222,7 +223,7 @@ func (s backend) OperateGroupHost(ctx context.Context, a httpapi.Actor, id futag
 
 // stepOn proposes the step that next makes of the present state, and anew while others take
 // steps meanwhile. A request that is repeated gets the answer that it got.
-func (s backend) stepOn(ctx context.Context, a httpapi.Actor, next func(context.Context, *session) (command.Proposal, error)) error {
+func (s backend) stepOn(ctx context.Context, a service.Actor, next func(context.Context, *session) (command.Proposal, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	for try := byte(0); ; try++ {

@@ -63,7 +63,7 @@ func (m *Manager) taskHost(reign raftfsm.Reign) term.Host {
 		Env: m.taskEnv(), Term: reign.Term, Keys: m.dir.Keys(), Metrics: m.registry, Agents: agents,
 		Scheduler: m.jobScheduler(), Courier: m.courier(), Audit: m.trail.Add,
 		Free:     func() (uint64, error) { return freeBytes(m.dir.Path()) },
-		KeepRuns: m.cfg.Runs.Keep.D(), ResealStarts: m.resealStarts,
+		KeepRuns: m.cfg.Runs.Keep.D(), ResealStarts: m.jobSecrets().ResealStarts,
 		Monitors: monitors.Options{Memory: m.room.setMonitors},
 		Balancer: balancer.Options{Lease: timers.Groups(), Directors: m.directorAddresses},
 		Remote:   remote.Options{Deliver: m.deliver, File: m.remoteFile, Logs: m.logs},
@@ -125,7 +125,9 @@ func (m *Manager) taskEnv() task.Env {
 	}
 }
 
-func (m *Manager) jobScheduler() *scheduler.Scheduler { return scheduler.New(m.taskEnv(), m.sealGiven) }
+func (m *Manager) jobScheduler() *scheduler.Scheduler {
+	return scheduler.New(m.taskEnv(), m.jobSecrets().SealGiven)
+}
 
 // triggerRunner returns nil unless this manager is the leader.
 func (m *Manager) triggerRunner() *triggerrunner.Runner {

@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/recovery/forecast"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -87,7 +87,7 @@ func fit(other answer, leader futago.MemberID, applied uint64, register *futago.
 
 // PutMaintenance begins or changes a manager's maintenance, and waits for the
 // other one to lead.
-func (s backend) PutMaintenance(ctx context.Context, a httpapi.Actor, w futago.Maintenance, force bool) (futago.Maintenance, error) {
+func (s backend) PutMaintenance(ctx context.Context, a service.Actor, w futago.Maintenance, force bool) (futago.Maintenance, error) {
 	now := s.m.now()
 	if !w.Active(now) || w.Until.Sub(now) > maintenanceMost {
 		return w, futago.Errorf(futago.CodeInvalid, "maintenance until %s: that is not within the next 30 days", w.Until.Format(time.RFC3339)).
@@ -134,7 +134,7 @@ func (s backend) dispensable(ctx context.Context, id futago.MemberID) error {
 }
 
 // EndMaintenance ends a manager's maintenance before its time.
-func (s backend) EndMaintenance(ctx context.Context, a httpapi.Actor, id futago.MemberID) error {
+func (s backend) EndMaintenance(ctx context.Context, a service.Actor, id futago.MemberID) error {
 	if id.Peer() == "" {
 		return maintainNode(ctx, s, a, id, nil)
 	}

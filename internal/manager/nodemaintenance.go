@@ -3,10 +3,10 @@ package manager
 import (
 	"context"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -15,7 +15,7 @@ func errNoGroupHost(id futago.MemberID) error {
 }
 
 // maintainNode begins, changes or, with nil, ends the maintenance of a pair's node.
-func maintainNode(ctx context.Context, s backend, a httpapi.Actor, id futago.MemberID, work *futago.Maintenance) error {
+func maintainNode(ctx context.Context, s backend, a service.Actor, id futago.MemberID, work *futago.Maintenance) error {
 	active := func(h futago.GroupHostState) bool { return h.Maintenance != nil && h.Maintenance.Active(s.m.now()) }
 	return s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
 		site, err := ses.store.GroupSite(ctx)

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/run/lifecycle"
 	"github.com/futago/futago/internal/run/server/runsecrets"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -202,8 +202,8 @@ func (o orders) decide(ctx context.Context, a futago.Agent, run string, p comman
 	}
 }
 
-func actor(a futago.Agent) httpapi.Actor {
-	return httpapi.Actor{Name: "agent " + a.Name, Proposal: newProposalID()}
+func actor(a futago.Agent) service.Actor {
+	return service.Actor{Name: "agent " + a.Name, Proposal: newProposalID()}
 }
 
 // Restarted finds runs of which an agent has lost everything that it knew, with its disk.
@@ -233,9 +233,9 @@ func (o orders) Restarted(ctx context.Context, a futago.Agent, p futago.AgentPol
 }
 
 // bereave ends the runs of an agent that was removed: nobody will take their results.
-func (o orders) bereave(ctx context.Context, who httpapi.Actor, agent string) error {
+func (o orders) bereave(ctx context.Context, who service.Actor, agent string) error {
 	for q := (futago.RunQuery{State: futago.RunStateGranted, Limit: futago.MaxPage}); ; {
-		p, err := o.Runs(ctx, q)
+		p, err := o.m.runs().Runs(ctx, q)
 		if err != nil {
 			return err
 		}
@@ -254,7 +254,7 @@ func (o orders) bereave(ctx context.Context, who httpapi.Actor, agent string) er
 }
 
 // abandon ends a run that was started, and of which nobody can say more.
-func (o orders) abandon(ctx context.Context, who httpapi.Actor, r *futago.Run, why string) error {
+func (o orders) abandon(ctx context.Context, who service.Actor, r *futago.Run, why string) error {
 	return o.propose(ctx, &command.EndRun{Result: futago.RunResult{
 		Run: r.Name, Facility: r.Facility, Request: r.Request, End: futago.RunIndeterminate, Detail: why,
 	}}, who)

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // managersGroup is the managers' own group, made of what a status says of who leads and of the
@@ -103,7 +103,7 @@ func managersProblem(st *futago.ClusterStatus, g *futago.GroupStatus) string {
 }
 
 // ownGroup does to the managers' own group what a person says. A move is a switch.
-func (s backend) ownGroup(ctx context.Context, a httpapi.Actor, w futago.GroupWord) error {
+func (s backend) ownGroup(ctx context.Context, a service.Actor, w futago.GroupWord) error {
 	leader, _ := s.Leader()
 	switch {
 	case w.Host != "" && w.Host.Peer() == "":

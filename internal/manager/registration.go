@@ -5,9 +5,9 @@ import (
 	"crypto/rand"
 	"sync"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // registerHost makes a node of the host of an agent that fits none, where a rule of
@@ -44,7 +44,7 @@ func classifyNodes(s backend, a futago.Agent, p futago.AgentPoll) {
 	ctx, cancel := context.WithTimeout(context.Background(), proposeTimeout)
 	defer cancel()
 	if err := s.m.platforms.add(ctx, &futago.AgentPoll{Platform: p.Platform, Facilities: nodes}, func(polls []*futago.AgentPoll) error {
-		_, err := s.ChangeRepository(ctx, httpapi.Actor{Name: "registration", Proposal: newProposalID()}, func(e *node.Edit) error {
+		_, err := s.ChangeRepository(ctx, service.Actor{Name: "registration", Proposal: newProposalID()}, func(e *node.Edit) error {
 			for _, p := range polls {
 				for _, id := range p.Facilities {
 					e.Classify(id, p.Platform)
@@ -107,7 +107,7 @@ func (r *registrations) add(ctx context.Context, p *futago.AgentPoll, commit fun
 func (s backend) register(ctx context.Context, rules []futago.RegistrationRule, polls []*futago.AgentPoll) error {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
-	a := httpapi.Actor{Name: "registration"}
+	a := service.Actor{Name: "registration"}
 	_, _ = rand.Read(a.Proposal[:]) // never fails
 	done, err := s.ChangeRepository(ctx, a, func(e *node.Edit) error {
 		r := e.Registrar(rules)

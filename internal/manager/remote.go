@@ -20,7 +20,7 @@ func (m *Manager) remoteFile(ctx context.Context, run, part string) (io.ReadClos
 
 // deliver decrypts an order's secrets and quotes its variables for Windows.
 func (m *Manager) deliver(o *futago.RunOrder) (err error) {
-	m.openOrder(o)
+	m.jobSecrets().OpenOrder(o)
 	useShell(o)
 	if o.Command, err = wincmd.Bind(o.Command, o.Env); err == nil {
 		o.StopCommand, err = wincmd.Bind(o.StopCommand, o.Env)

@@ -3,8 +3,8 @@ package manager
 import (
 	"context"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -25,7 +25,7 @@ func (s backend) Replays(ctx context.Context) ([]futago.Replay, error) {
 }
 
 // Replay lets no trap into the history that this version cannot read back.
-func (s backend) Replay(ctx context.Context, a httpapi.Actor, b futago.ReplayBatch) error {
+func (s backend) Replay(ctx context.Context, a service.Actor, b futago.ReplayBatch) error {
 	for i := range b.Events {
 		if e := &b.Events[i]; e.Into == 0 {
 			t, err := command.DecodeTrap(e.Trap)

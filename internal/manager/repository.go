@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -60,7 +60,7 @@ func (s backend) Repository(ctx context.Context) (*node.Index, error) {
 const changePause = 100 * time.Millisecond
 
 // ChangeRepository implements [httpapi.Backend].
-func (s backend) ChangeRepository(ctx context.Context, a httpapi.Actor, edit func(*node.Edit) error) ([]node.Difference, error) {
+func (s backend) ChangeRepository(ctx context.Context, a service.Actor, edit func(*node.Edit) error) ([]node.Difference, error) {
 	e, err := s.m.services.Editor(service.Actor(a))
 	if err != nil {
 		return nil, err
@@ -76,8 +76,8 @@ func (s backend) Registration(ctx context.Context) (futago.Registration, error) 
 	return ses.store.Registration(ctx)
 }
 
-func (s backend) PutRegistration(ctx context.Context, a httpapi.Actor, want futago.Registration) (futago.Registration, error) {
-	err := setObjects(ctx, s, a, kinds.Registration, func(ctx context.Context) ([]futago.Registration, error) {
+func (s backend) PutRegistration(ctx context.Context, a service.Actor, want futago.Registration) (futago.Registration, error) {
+	err := serve.SetObjects(ctx, s.m.services.Host, a, kinds.Registration, func(ctx context.Context) ([]futago.Registration, error) {
 		x, err := s.Repository(ctx)
 		if err != nil {
 			return nil, err

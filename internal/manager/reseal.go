@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/replica/record"
@@ -87,8 +86,8 @@ func resealEach[T any](p *resealPass, items []T) (changed []T, err error) {
 }
 
 // actor is this manager itself, with a new proposal ID.
-func (p *resealPass) actor() httpapi.Actor {
-	return httpapi.Actor{Name: string(p.m.node.Member), Local: true, Proposal: task.NewID()}
+func (p *resealPass) actor() service.Actor {
+	return service.Actor{Name: string(p.m.node.Member), Local: true, Proposal: task.NewID()}
 }
 
 func (p *resealPass) objects(ctx context.Context) error {

@@ -6,12 +6,13 @@ import (
 	"maps"
 	"time"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
@@ -22,8 +23,6 @@ import (
 // changes, and reads from this manager's own database. A standby takes no
 // changes: it names the leader, so that clients learn where to go.
 type backend struct{ m *Manager }
-
-var _ httpapi.Backend = backend{}
 
 func (s backend) Member() futago.MemberID { return s.m.node.Member }
 
@@ -121,7 +120,7 @@ func (s backend) RunChanges() uint64 {
 }
 
 // propose sends a change through the log. A standby refuses and names the leader.
-func (s backend) propose(ctx context.Context, p command.Proposal, a httpapi.Actor) error {
+func (s backend) propose(ctx context.Context, p command.Proposal, a service.Actor) error {
 	ses, err := s.m.session()
 	if err != nil {
 		return err
@@ -188,11 +187,11 @@ func (s backend) IntakeSettings(ctx context.Context) (futago.IntakeSettings, err
 	return set, nil
 }
 
-func (s backend) PutIntakeSettings(ctx context.Context, a httpapi.Actor, want futago.IntakeSettings) (futago.IntakeSettings, error) {
+func (s backend) PutIntakeSettings(ctx context.Context, a service.Actor, want futago.IntakeSettings) (futago.IntakeSettings, error) {
 	if err := want.Validate(); err != nil {
 		return futago.IntakeSettings{}, err
 	}
-	err := setObjects(ctx, s, a, kinds.IntakeSettings, func(ctx context.Context) ([]futago.IntakeSettings, error) {
+	err := serve.SetObjects(ctx, s.m.services.Host, a, kinds.IntakeSettings, func(ctx context.Context) ([]futago.IntakeSettings, error) {
 		present, err := s.IntakeSettings(ctx)
 		if err == nil {
 			err = s.seal(&want, present)
@@ -255,9 +254,9 @@ func (s backend) User(ctx context.Context, name string) (futago.User, error) {
 	return ses.store.User(ctx, name)
 }
 
-func (s backend) PutUser(ctx context.Context, a httpapi.Actor, u futago.User, create bool) error {
+func (s backend) PutUser(ctx context.Context, a service.Actor, u futago.User, create bool) error {
 	u.CreatedAt = s.m.now().UTC()
-	return setObjects(ctx, s, a, kinds.Users, func(ctx context.Context) ([]futago.User, error) {
+	return serve.SetObjects(ctx, s.m.services.Host, a, kinds.Users, func(ctx context.Context) ([]futago.User, error) {
 		stored, err := s.User(ctx, u.Name)
 		if err == nil && stored.Role == u.Role && stored.PasswordHash == u.PasswordHash {
 			u = stored
@@ -271,8 +270,8 @@ func (s backend) PutUser(ctx context.Context, a httpapi.Actor, u futago.User, cr
 	})
 }
 
-func (s backend) DeleteUser(ctx context.Context, a httpapi.Actor, name string) error {
-	return removeObject(ctx, s, a, kinds.Users, name)
+func (s backend) DeleteUser(ctx context.Context, a service.Actor, name string) error {
+	return s.m.services.RemoveObject(ctx, a, kinds.Users, name)
 }
 
 func (s backend) Tokens(ctx context.Context) ([]futago.Token, error) {
@@ -305,16 +304,16 @@ func (s backend) Token(_ context.Context, id string) (futago.Token, error) {
 	return t, nil
 }
 
-func (s backend) PutToken(ctx context.Context, a httpapi.Actor, t futago.Token) error {
+func (s backend) PutToken(ctx context.Context, a service.Actor, t futago.Token) error {
 	t.CreatedAt, t.CreatedBy = s.m.now().UTC(), a.Name
 	if access.BuiltIn(t.Role) && !resource.RequestOf(ctx).DryRun { // it is new and refers to nothing, so it need not wait its turn
 		return s.propose(ctx, &command.PutToken{Token: t}, a)
 	}
-	return setObjects(ctx, s, a, kinds.Tokens, given(t))
+	return serve.SetObjects(ctx, s.m.services.Host, a, kinds.Tokens, serve.Given(t))
 }
 
-func (s backend) DeleteToken(ctx context.Context, a httpapi.Actor, id string) error {
-	err := removeObject(ctx, s, a, kinds.Tokens, id)
+func (s backend) DeleteToken(ctx context.Context, a service.Actor, id string) error {
+	err := s.m.services.RemoveObject(ctx, a, kinds.Tokens, id)
 	if futago.CodeOf(err) == futago.CodeNotFound && !resource.RequestOf(ctx).DryRun {
 		// The drill of every release counts this reply as a committed write, so it must come from the log.
 		return s.propose(ctx, &command.DeleteToken{TokenID: id}, a)
@@ -355,7 +354,7 @@ func (m *Manager) dispossesses(ses *session, id futago.MemberID) error {
 		WithAction("bring its host back with its disk; if that is permanently lost, run futago recover --lost on the host of manager %s first", m.node.Member)
 }
 
-func (s backend) SwitchLeader(ctx context.Context, a httpapi.Actor) error {
+func (s backend) SwitchLeader(ctx context.Context, a service.Actor) error {
 	if work, planned := s.m.inMaintenance(ctx, s.m.node.Member.Peer()); planned && s.m.acting() {
 		return futago.Errorf(futago.CodeConflict, "%s", work).
 			WithAction("end that first: futago maintenance off --member %s", work.Member)
@@ -379,7 +378,7 @@ const moveTimeout = 12 * time.Second
 
 // MoveRegister works on either manager, and so also where the local operator is
 // at the standby.
-func (s backend) MoveRegister(ctx context.Context, a httpapi.Actor, register, password string) error {
+func (s backend) MoveRegister(ctx context.Context, a service.Actor, register, password string) error {
 	choice, err := registers.Parse(register)
 	if register == "" {
 		choice, err = s.m.presentRegister()

@@ -92,7 +92,7 @@ func (s Alerts) requestOfAlerts(ctx context.Context, a service.Actor, req alert.
 	var givenUp []work.UnfinishedWork
 	switch req.Action {
 	case alert.ActionResolve:
-		givenUp, err = Jobs{s.Host}.AlertWork(ctx, req.IDs)
+		givenUp, err = ledger.Ledger{Replica: replica}.AlertWork(ctx, req.IDs)
 	case alert.ActionSilence:
 		err = silenceAlerts(ctx, s, a, &req, targets)
 	case alert.ActionUnsilence:

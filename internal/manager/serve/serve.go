@@ -1,4 +1,4 @@
-// Package serve implements the services of package subject. The manager and the simulation both
+// Package serve implements the services of package service. The manager and the simulation both
 // build them from a [Host], so simulated tests run the real request code.
 package serve
 
@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/job/server/scheduler"
 	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/manager/term"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
@@ -72,7 +73,6 @@ type Services struct {
 	Objects  Objects
 	Alerts   Alerts
 	Monitors Monitors
-	Jobs     Jobs
 	Groups   Groups
 	Agents   Agents
 	Accounts Accounts
@@ -85,7 +85,6 @@ func New(h *Host) *Services {
 		Objects:  Objects{h},
 		Alerts:   Alerts{h, rules.WatchNames()},
 		Monitors: Monitors{h},
-		Jobs:     Jobs{h},
 		Groups:   Groups{h},
 		Agents:   Agents{h},
 		Accounts: Accounts{h},
@@ -173,4 +172,24 @@ func SetObjects[T any](ctx context.Context, s *Host, a service.Actor, k *resourc
 		return c, err
 	})
 	return err
+}
+
+// Given is the preparation of objects that need none.
+func Given[T any](list ...T) func(context.Context) ([]T, error) {
+	return func(context.Context) ([]T, error) { return list, nil }
+}
+
+// RemoveObject removes one object of a kind.
+func (s *Host) RemoveObject(ctx context.Context, a service.Actor, k resource.Kind, name string) error {
+	_, err := Objects{s}.ChangeObjects(ctx, a, k, resource.Change{Remove: name})
+	return err
+}
+
+// Repository returns the nodes and scopes as of the last commit. Their secrets are sealed.
+func (s *Host) Repository(ctx context.Context) (*node.Index, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
+	}
+	return replica.Repository(ctx)
 }

@@ -55,11 +55,22 @@ type Services struct {
 	Accounts Accounts
 }
 
-// Actor is who asks for a change. It converts to and from httpapi.Actor, which describes the fields.
+// Actor is who asks for a change.
 type Actor struct {
-	Name     string
+	// Name is recorded with the change.
+	Name string
+	// Proposal makes a repetition of the request harmless. It comes from the Idempotency-Key header, or is random.
 	Proposal command.ID
-	Local    bool
+	// Local marks the operator at this host's socket, who has no credentials for the other manager.
+	// A standby therefore forwards the change, and does not name the leader.
+	Local bool
+}
+
+// OrderedRuns is the result of an order.
+type OrderedRuns struct {
+	Runs int
+	// Unmanaged are the requested nodes that were skipped.
+	Unmanaged []futago.FacilityID
 }
 
 // Objects reads and changes configuration. Objects are returned with masked secrets.
@@ -85,8 +96,13 @@ type Objects interface {
 	AddJob(ctx context.Context, a Actor, add batch.Addition) (batch.Added, error)
 }
 
+// Lister is the part of [Objects] that lists.
+type Lister interface {
+	ListObjects(ctx context.Context, k resource.Kind, r record.Range) ([]resource.Object, error)
+}
+
 // All decodes the objects of a kind.
-func All[T any](ctx context.Context, from Objects, k *resource.Declaration[T]) ([]T, error) {
+func All[T any](ctx context.Context, from Lister, k *resource.Declaration[T]) ([]T, error) {
 	objects, err := from.ListObjects(ctx, k, record.Range{})
 	if err != nil {
 		return nil, err

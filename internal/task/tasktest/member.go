@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/clock"
 	"github.com/futago/futago/internal/manager/safemode"
-	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
@@ -71,7 +70,7 @@ type process struct {
 	cancel   context.CancelFunc
 	env      task.Env
 	replica  *task.Replica
-	services *serve.Services
+	services *Services
 	raft     *raft.Raft
 	link     *raft.InmemTransport
 	term     atomic.Pointer[Term] // while it acts as leader

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/server/jobservice"
 	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/manager/term"
 	"github.com/futago/futago/internal/site/service"
@@ -16,11 +17,17 @@ import (
 	"github.com/futago/futago/raftfsm/command"
 )
 
+// Services are the services of a simulated manager.
+type Services struct {
+	*serve.Services
+	Jobs jobservice.Service
+}
+
 // Services returns the request code of the manager that leads.
-func (s *Sim) Services() *serve.Services { return s.Leader().process.services }
+func (s *Sim) Services() *Services { return s.Leader().process.services }
 
 // StandbyServices returns the services of the manager that does not lead.
-func (s *Sim) StandbyServices() *serve.Services {
+func (s *Sim) StandbyServices() *Services {
 	return s.members[s.Leader().Env.Member.Peer()].process.Load().services
 }
 
@@ -28,8 +35,8 @@ func (s *Sim) StandbyServices() *serve.Services {
 func Actor() service.Actor { return service.Actor{Name: "test", Proposal: task.NewID()} }
 
 // newServices connects the manager's own request code to a simulated host.
-func (p *process) newServices() *serve.Services {
-	return serve.New(&serve.Host{
+func (p *process) newServices() *Services {
+	shared := serve.New(&serve.Host{
 		Env:       p.env,
 		Keys:      replicatest.Keys{},
 		Scheduler: p.scheduler(),
@@ -38,6 +45,7 @@ func (p *process) newServices() *serve.Services {
 		Propose:   p.proposeFor,
 		Leads:     func() error { return nil },
 		AgentSkew: func(string) time.Duration { return 0 },
+		AgentList: func(context.Context) ([]futago.AgentStatus, error) { return nil, nil },
 		Fetch:     p.fetch,
 		Term: func() *term.Term {
 			t := p.term.Load()
@@ -47,6 +55,7 @@ func (p *process) newServices() *serve.Services {
 			return t.Term
 		},
 	})
+	return &Services{shared, jobservice.Service{Host: shared.Host}}
 }
 
 // fetch asks another member one of the services' queries.

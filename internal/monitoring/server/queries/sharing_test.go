@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/task/tasktest"
@@ -76,7 +75,7 @@ func TestSimReadersFindCurrentSamples(t *testing.T) {
 	t.Run("standby", func(t *testing.T) { readCurrentSamples(t, (*tasktest.Sim).StandbyServices) })
 }
 
-func readCurrentSamples(t *testing.T, services func(*tasktest.Sim) *serve.Services) {
+func readCurrentSamples(t *testing.T, services func(*tasktest.Sim) *tasktest.Services) {
 	calmSite(t, func(s *site) {
 		s.AnnounceCommitsPromptly()
 		s.scrapeEverySecond()

@@ -1,4 +1,4 @@
-package manager
+package jobservice
 
 import (
 	"cmp"
@@ -14,7 +14,7 @@ import (
 	"github.com/futago/futago/internal/resource/tzdata/zone"
 )
 
-// quartzSyntax finds ?, L, W and # in the day columns. Cluster version 1 cannot read them.
+// quartzSyntax finds ?, L, W and # in the day columns.
 var quartzSyntax = regexp.MustCompile(`(?i)[?#l]|\dw`)
 
 func usesQuartzSyntax(cron string) bool {

@@ -1,4 +1,4 @@
-package manager
+package jobservice
 
 import (
 	"bytes"
@@ -8,27 +8,27 @@ import (
 	"fmt"
 	"reflect"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/server/ledger"
+	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/service"
 )
 
 // AddJob creates a unit and its trigger in one change. What exists with the same definition stays as it is.
-func (s objectService) AddJob(ctx context.Context, actor service.Actor, add batch.Addition) (added batch.Added, _ error) {
+func (s Service) AddJob(ctx context.Context, actor service.Actor, add batch.Addition) (added batch.Added, _ error) {
 	if add.IfBusy == batch.SkipIfBusy && add.Cron == "" {
 		return added, futago.Errorf(futago.CodeInvalid, "if_busy: skip needs a schedule")
 	}
 	units := []futago.JobUnit{add.Unit()}
-	doubts, err := s.released.setUnits(ctx, httpapi.Actor(actor), units, func(ctx context.Context) error {
-		if err := s.released.refuseOtherUnit(ctx, add.Unit()); err != nil {
+	doubts, err := s.setUnits(ctx, actor, units, func(ctx context.Context) error {
+		if err := s.refuseOtherUnit(ctx, add.Unit()); err != nil {
 			return err
 		}
-		return s.released.addTrigger(ctx, &add, &added)
+		return s.addTrigger(ctx, &add, &added)
 	})
 	if err != nil {
 		return batch.Added{}, err
@@ -48,12 +48,12 @@ func cronWarningsOf(t *futago.Trigger) []string {
 }
 
 // refuseOtherUnit fails if a unit's ID is taken by another definition.
-func (s backend) refuseOtherUnit(ctx context.Context, u futago.JobUnit) error {
+func (s Service) refuseOtherUnit(ctx context.Context, u futago.JobUnit) error {
 	stored, err := s.sealedUnit(ctx, u.ID)
 	if futago.CodeOf(err) == futago.CodeNotFound {
 		return nil
 	}
-	resource.ReplaceValue(reflect.ValueOf(&stored), func(sealed string) string { return s.m.openForJobs(sealed, false) })
+	resource.ReplaceValue(reflect.ValueOf(&stored), func(sealed string) string { return s.secrets().open(sealed, false) })
 	stored.Revision = 0
 	if err == nil && !sameJSON(stored, u) {
 		return futago.Errorf(futago.CodeConflict, "unit %s exists with another definition", u.ID).WithAction("change it with futago job edit %s, or choose another name", u.ID)
@@ -62,7 +62,7 @@ func (s backend) refuseOtherUnit(ctx context.Context, u futago.JobUnit) error {
 }
 
 // addTrigger has the addition's trigger set along with its unit, unless it exists, and notes its next start.
-func (s backend) addTrigger(ctx context.Context, add *batch.Addition, added *batch.Added) error {
+func (s Service) addTrigger(ctx context.Context, add *batch.Addition, added *batch.Added) error {
 	request := resource.RequestOf(ctx)
 	request.Along = nil
 	t := add.Trigger()
@@ -85,7 +85,7 @@ func (s backend) addTrigger(ctx context.Context, add *batch.Addition, added *bat
 	if futago.CodeOf(err) == futago.CodeNotFound {
 		doc, err := json.Marshal(t)
 		request.Along = []resource.Objects{{Kind: kinds.Triggers, Set: []json.RawMessage{doc}}}
-		added.Next, _ = x.Outlook(futago.TriggerState{}, s.m.now())
+		added.Next, _ = x.Outlook(futago.TriggerState{}, s.Env.Now())
 		return err
 	}
 	added.Disabled, stored.Disabled, stored.Revision = stored.Disabled, false, 0
@@ -94,7 +94,7 @@ func (s backend) addTrigger(ctx context.Context, add *batch.Addition, added *bat
 			WithAction("change it with futago trigger edit %[1]s, and its job with futago job edit %[1]s", t.Name)
 	}
 	if !added.Disabled {
-		added.Next, _ = x.Outlook(futago.TriggerState{}, s.m.now())
+		added.Next, _ = x.Outlook(futago.TriggerState{}, s.Env.Now())
 	}
 	return err
 }
@@ -106,9 +106,9 @@ func sameJSON[T futago.JobUnit | futago.Trigger](a, b T) bool {
 }
 
 // failureRecipients returns the channels that would be notified if the added job failed on all its nodes.
-func (s objectService) failureRecipients(ctx context.Context, add *batch.Addition) ([]string, error) {
-	routes, errRoutes := service.All(ctx, s, alert.Routes)
-	nodes, err := s.released.Repository(ctx)
+func (s Service) failureRecipients(ctx context.Context, add *batch.Addition) ([]string, error) {
+	routes, errRoutes := service.All(ctx, serve.Objects{Host: s.Host}, alert.Routes)
+	nodes, err := s.Repository(ctx)
 	if err := cmp.Or(errRoutes, err); err != nil {
 		return nil, err
 	}
@@ -116,5 +116,5 @@ func (s objectService) failureRecipients(ctx context.Context, add *batch.Additio
 	failure.Priority = alert.Critical
 	failure.Affects.Nodes = nodes.Nodes(futago.FacilityID(add.On))
 	config := alert.Config{Routes: routes, Nodes: nodes}
-	return config.Recipients(&failure, s.released.m.now()), nil
+	return config.Recipients(&failure, s.Env.Now()), nil
 }

@@ -1,4 +1,4 @@
-package manager
+package jobservice
 
 import (
 	"context"
@@ -28,12 +28,12 @@ func (w *surroundings) checkSkipping(t *futago.Trigger) error {
 }
 
 // overlapWarnings names the triggers whose alone does not cover another trigger of their unit, once some are set.
-func (s backend) overlapWarnings(ctx context.Context, w *surroundings, set []futago.Trigger) (list []string, _ error) {
-	ses, err := s.m.session()
+func (s Service) overlapWarnings(ctx context.Context, w *surroundings, set []futago.Trigger) (list []string, _ error) {
+	replica, err := s.Env.Replica()
 	if err != nil {
 		return nil, err
 	}
-	stored, err := kinds.TriggersOf(ctx, ses.store.Records(), w.units)
+	stored, err := kinds.TriggersOf(ctx, replica.Store.Records(), w.units)
 	isSet := func(t futago.Trigger) bool {
 		return slices.ContainsFunc(set, func(other futago.Trigger) bool { return other.Name == t.Name })
 	}

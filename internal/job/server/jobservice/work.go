@@ -1,11 +1,9 @@
-package serve
+package jobservice
 
 import (
 	"context"
-	"slices"
 	"time"
 
-	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/server/filecheck"
@@ -17,7 +15,7 @@ import (
 )
 
 // UnfinishedWork lists the unfinished work of a unit, or of all for "".
-func (s Jobs) UnfinishedWork(ctx context.Context, unit futago.JobID) (list []work.UnfinishedWork, _ error) {
+func (s Service) UnfinishedWork(ctx context.Context, unit futago.JobID) (list []work.UnfinishedWork, _ error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return nil, err
@@ -26,7 +24,7 @@ func (s Jobs) UnfinishedWork(ctx context.Context, unit futago.JobID) (list []wor
 }
 
 // PastDays visits the rows of expired sessions, and one for each missed start that was superseded.
-func (s Jobs) PastDays(ctx context.Context, p futago.Period, visit func(*work.Day)) ([]futago.Period, error) {
+func (s Service) PastDays(ctx context.Context, p futago.Period, visit func(*work.Day)) ([]futago.Period, error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return nil, err
@@ -67,7 +65,7 @@ func visitSuperseded(ctx context.Context, r record.Reader, visit func(*work.Day)
 }
 
 // SessionOutcomes visits the results of the stored sessions.
-func (s Jobs) SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, *futago.SessionJob)) error {
+func (s Service) SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, *futago.SessionJob)) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return err
@@ -76,7 +74,7 @@ func (s Jobs) SessionOutcomes(ctx context.Context, p futago.Period, unit futago.
 }
 
 // LastExpired returns the newest expired session of a unit.
-func (s Jobs) LastExpired(ctx context.Context, unit futago.JobID) (futago.SessionHead, error) {
+func (s Service) LastExpired(ctx context.Context, unit futago.JobID) (futago.SessionHead, error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return futago.SessionHead{}, err
@@ -86,7 +84,7 @@ func (s Jobs) LastExpired(ctx context.Context, unit futago.JobID) (futago.Sessio
 }
 
 // WorkUnits returns the definitions with which a piece of work may continue.
-func (s Jobs) WorkUnits(ctx context.Context, id string) (current futago.JobID, latest *futago.JobUnit, _ error) {
+func (s Service) WorkUnits(ctx context.Context, id string) (current futago.JobID, latest *futago.JobUnit, _ error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return "", nil, err
@@ -109,37 +107,8 @@ func (s Jobs) WorkUnits(ctx context.Context, id string) (current futago.JobID, l
 	return e.Unit, latest, err
 }
 
-// AlertWork lists the unfinished work that keeps some alerts open, which resolving them gives up.
-func (s Jobs) AlertWork(ctx context.Context, ids []uint64) (list []work.UnfinishedWork, _ error) {
-	replica, err := s.Env.Replica()
-	if err != nil {
-		return nil, err
-	}
-	var subjects []alert.Subject
-	for _, id := range ids {
-		a, found, err := alert.Live.Get(ctx, replica.Records(), alert.DocName(id))
-		if err != nil {
-			return nil, err
-		}
-		if found && a.Open() {
-			subjects = append(subjects, a.Subject)
-		}
-	}
-	l := ledger.Ledger{Replica: replica}
-	records, err := l.OfAlerts(ctx, subjects...)
-	if len(records) == 0 || err != nil {
-		return nil, err
-	}
-	held := map[string]bool{}
-	for i := range records {
-		held[records[i].ID] = true
-	}
-	list, err = l.List(ctx, "")
-	return slices.DeleteFunc(list, func(w work.UnfinishedWork) bool { return !held[w.ID] }), err
-}
-
 // OperateWork retries, accepts or waives a piece of work.
-func (s Jobs) OperateWork(ctx context.Context, a service.Actor, id string, op work.WorkOperation) (out work.WorkOutcome, _ error) {
+func (s Service) OperateWork(ctx context.Context, a service.Actor, id string, op work.WorkOperation) (out work.WorkOutcome, _ error) {
 	r, err := s.request(a)
 	switch {
 	case err != nil:
@@ -154,7 +123,7 @@ func (s Jobs) OperateWork(ctx context.Context, a service.Actor, id string, op wo
 		return out, err
 	}
 	out, p, err := s.Scheduler.Repair(ctx, r, id, op)
-	if out.FileNode != "" && s.AgentList != nil {
+	if out.FileNode != "" {
 		agents, _ := s.AgentList(ctx) // without a leader, the repair fails by itself
 		old := filecheck.FindOld(agents).Warning(out.FileNode)
 		if old != nil {
@@ -172,7 +141,7 @@ func (s Jobs) OperateWork(ctx context.Context, a service.Actor, id string, op wo
 	return out, err
 }
 
-func (s Jobs) request(a service.Actor) (scheduler.Request, error) {
+func (s Service) request(a service.Actor) (scheduler.Request, error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return scheduler.Request{}, err
@@ -182,4 +151,13 @@ func (s Jobs) request(a service.Actor) (scheduler.Request, error) {
 		r.Survives = term.Survivors.Survives
 	}
 	return r, nil
+}
+
+// AlertWork lists the unfinished work that keeps some alerts open, which resolving them gives up.
+func (s Service) AlertWork(ctx context.Context, ids []uint64) (list []work.UnfinishedWork, _ error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
+	}
+	return ledger.Ledger{Replica: replica}.AlertWork(ctx, ids)
 }

@@ -1,4 +1,4 @@
-package manager
+package jobservice
 
 import (
 	"context"
@@ -37,7 +37,7 @@ func secretNamesOf(units []futago.JobUnit) secretNames {
 
 // startedSecrets returns the secret variables of the units that are started. A pending
 // definition replaces the stored one.
-func (s backend) startedSecrets(ctx context.Context, pending []futago.JobUnit, starts ...futago.JobStart) (secretNames, error) {
+func (s Service) startedSecrets(ctx context.Context, pending []futago.JobUnit, starts ...futago.JobStart) (secretNames, error) {
 	var units []futago.JobUnit
 	for _, start := range starts {
 		is := func(u futago.JobUnit) bool { return u.ID == start.Unit }
@@ -87,7 +87,7 @@ func mapStarts(j futago.Job, f func(futago.JobID, futago.JobStart) futago.JobSta
 }
 
 // sealStart encrypts the secrets of a start. A masked value keeps the stored one.
-func (m *Manager) sealStart(n secretNames, start, stored futago.JobStart) (_ futago.JobStart, err error) {
+func (k Secrets) sealStart(n secretNames, start, stored futago.JobStart) (_ futago.JobStart, err error) {
 	start.Variables = maps.Clone(start.Variables)
 	shown := n.mask(stored)
 	for name, value := range start.Variables {
@@ -100,7 +100,7 @@ func (m *Manager) sealStart(n secretNames, start, stored futago.JobStart) (_ fut
 			return start, futago.Errorf(futago.CodeInvalid, "start: variable %q is masked, but has no stored value", name).WithAction("give the secret itself")
 		}
 		if secret {
-			if value, err = m.sealLiterals(value); err != nil {
+			if value, err = k.sealLiterals(value); err != nil {
 				return start, err
 			}
 		}
@@ -113,7 +113,7 @@ func (m *Manager) sealStart(n secretNames, start, stored futago.JobStart) (_ fut
 var dateReference = regexp.MustCompile(`\{\{\s*[\w.-]+\s*\|\s*date[^{}]*\}\}`)
 
 // sealLiterals encrypts a text except for its references to variables. It is idempotent.
-func (m *Manager) sealLiterals(text string) (string, error) {
+func (k Secrets) sealLiterals(text string) (string, error) {
 	var b strings.Builder
 	for _, p := range futago.ParseJobText(text) {
 		if p.Variable != "" {
@@ -123,7 +123,7 @@ func (m *Manager) sealLiterals(text string) (string, error) {
 		dates := append(dateReference.FindAllString(p.Literal, -1), "")
 		for i, literal := range dateReference.Split(p.Literal, -1) {
 			if sealedText.FindString(literal) != literal {
-				sealed, err := m.sealForJobs(m.openForJobs(literal, false))
+				sealed, err := k.Seal(k.open(literal, false))
 				if err != nil {
 					return "", err
 				}
@@ -136,7 +136,7 @@ func (m *Manager) sealLiterals(text string) (string, error) {
 }
 
 // sealStarts applies sealStart to every job of a net.
-func (m *Manager) sealStarts(n secretNames, net, stored futago.Job) (_ futago.Job, failed error) {
+func (k Secrets) sealStarts(n secretNames, net, stored futago.Job) (_ futago.Job, failed error) {
 	kept := map[futago.JobID]futago.JobStart{}
 	mapStarts(stored, func(id futago.JobID, start futago.JobStart) futago.JobStart {
 		kept[id] = start
@@ -144,27 +144,27 @@ func (m *Manager) sealStarts(n secretNames, net, stored futago.Job) (_ futago.Jo
 	})
 	net = mapStarts(net, func(id futago.JobID, start futago.JobStart) futago.JobStart {
 		if failed == nil {
-			start, failed = m.sealStart(n, start, kept[id])
+			start, failed = k.sealStart(n, start, kept[id])
 		}
 		return start
 	})
 	return net, failed
 }
 
-func (s backend) sealTrigger(ctx context.Context, n secretNames, t futago.Trigger) (futago.JobStart, error) {
-	ses, err := s.m.session()
+func (s Service) sealTrigger(ctx context.Context, n secretNames, t futago.Trigger) (futago.JobStart, error) {
+	replica, err := s.Env.Replica()
 	if err != nil {
 		return t.Start, err
 	}
-	stored, err := ses.store.Trigger(ctx, t.Name)
+	stored, err := replica.Store.Trigger(ctx, t.Name)
 	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
 		return t.Start, err
 	}
-	return s.m.sealStart(n, t.Start, stored.Start)
+	return s.secrets().sealStart(n, t.Start, stored.Start)
 }
 
 // maskRuns hides the secrets that runs passed to the sessions they started.
-func (s backend) maskRuns(ctx context.Context, runs []futago.SessionRun) error {
+func (s Service) maskRuns(ctx context.Context, runs []futago.SessionRun) error {
 	var starts []futago.JobStart
 	for _, r := range runs {
 		if r.Start != nil && len(r.Start.Variables) > 0 {
@@ -173,7 +173,7 @@ func (s backend) maskRuns(ctx context.Context, runs []futago.SessionRun) error {
 	}
 	names, err := s.startedSecrets(ctx, nil, starts...)
 	for i := range runs {
-		runs[i].Output = maskFound(runs[i].Output)
+		runs[i].Output = MaskFound(runs[i].Output)
 		if start := runs[i].Start; start != nil {
 			runs[i].Start = new(names.mask(*start))
 		}
@@ -184,22 +184,22 @@ func (s backend) maskRuns(ctx context.Context, runs []futago.SessionRun) error {
 // resealInterval bounds how long a value stays in clear after its variable is declared secret.
 const resealInterval = time.Minute
 
-// resealStarts is the leader task that seals start variables stored in clear: by an
+// ResealStarts is the leader task that seals start variables stored in clear: by an
 // earlier release, or before the started unit declared them secret.
-func (m *Manager) resealStarts(ctx context.Context) {
-	m.taskEnv().Loop(ctx, "sealing start variables", func(ctx context.Context, r *task.Replica) error {
+func (k Secrets) ResealStarts(ctx context.Context) {
+	k.Env.Loop(ctx, "sealing start variables", func(ctx context.Context, r *task.Replica) error {
 		if !r.AwaitRecords(ctx) {
 			task.Sleep(ctx, time.Second)
 			return nil
 		}
-		err := m.resealStored(ctx, r)
+		err := k.ResealStored(ctx, r)
 		task.Sleep(ctx, resealInterval)
 		return err
 	})
 }
 
-// resealStored proposes each change with the revision it read, so it overwrites no edit.
-func (m *Manager) resealStored(ctx context.Context, r *task.Replica) error {
+// ResealStored proposes each change with the revision it read, so it overwrites no edit.
+func (k Secrets) ResealStored(ctx context.Context, r *task.Replica) error {
 	units, err := r.Store.JobUnits(ctx)
 	if err != nil {
 		return err
@@ -207,18 +207,18 @@ func (m *Manager) resealStored(ctx context.Context, r *task.Replica) error {
 	all, failed := r.Store.Triggers(ctx)
 	names := secretNamesOf(units)
 	for _, u := range units {
-		net, err := m.sealStarts(names, u.Job, u.Job)
+		net, err := k.sealStarts(names, u.Job, u.Job)
 		if err == nil && !reflect.DeepEqual(net, u.Job) {
 			u.Job = net
-			err = m.taskEnv().Propose(ctx, r, task.NewID(), &command.PutJobUnit{Unit: u})
+			err = k.Env.Propose(ctx, r, task.NewID(), &command.PutJobUnit{Unit: u})
 		}
 		failed = errors.Join(failed, err)
 	}
 	for _, t := range all {
-		start, err := m.sealStart(names, t.Start, t.Start)
+		start, err := k.sealStart(names, t.Start, t.Start)
 		if err == nil && !maps.Equal(start.Variables, t.Start.Variables) {
 			t.Start = start
-			err = m.taskEnv().Propose(ctx, r, task.NewID(), &command.PutTrigger{Trigger: t})
+			err = k.Env.Propose(ctx, r, task.NewID(), &command.PutTrigger{Trigger: t})
 		}
 		failed = errors.Join(failed, err)
 	}

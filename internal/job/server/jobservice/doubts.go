@@ -1,4 +1,4 @@
-package manager
+package jobservice
 
 import (
 	"context"
@@ -14,12 +14,12 @@ import (
 )
 
 // doubts says where jobs of a unit would not run now, for nodes and agents may come later.
-func (s backend) doubts(ctx context.Context, u *futago.JobUnit) (list []string) {
+func (s Service) doubts(ctx context.Context, u *futago.JobUnit) (list []string) {
 	x, err := s.Repository(ctx)
 	if err != nil {
 		return []string{"cannot check whether its nodes exist: " + err.Error()}
 	}
-	agents, err := s.Agents(ctx)
+	agents, err := s.AgentList(ctx)
 	if err != nil {
 		list = append(list, "cannot check which nodes have an agent: "+err.Error())
 	}
@@ -40,7 +40,7 @@ func (s backend) doubts(ctx context.Context, u *futago.JobUnit) (list []string) 
 		}
 		jobs[at] = append(jobs[at], string(job.ID))
 	})
-	agentless := remote.Serves(ctx, s.m.taskEnv(), x)
+	agentless := remote.Serves(ctx, s.Env, x)
 	for _, at := range places {
 		if slices.Contains(resource.RequestOf(ctx).Assumed, resource.Target{Class: resource.ClassFacility, Name: string(at)}) {
 			continue
@@ -55,7 +55,7 @@ func (s backend) doubts(ctx context.Context, u *futago.JobUnit) (list []string) 
 }
 
 // textDoubts warns of the texts of a unit that is about to replace the stored one.
-func (s backend) textDoubts(ctx context.Context, u *futago.JobUnit) []string {
+func (s Service) textDoubts(ctx context.Context, u *futago.JobUnit) []string {
 	stored, _ := s.sealedUnit(ctx, u.ID) // a new unit has none
 	x, err := s.Repository(ctx)
 	if err != nil {

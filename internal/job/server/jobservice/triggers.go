@@ -1,4 +1,4 @@
-package manager
+package jobservice
 
 import (
 	"cmp"
@@ -7,19 +7,21 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/calendar"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/server/filecheck"
 	"github.com/futago/futago/internal/job/server/ledger"
+	"github.com/futago/futago/internal/job/server/scheduler"
 	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/service"
+	"github.com/futago/futago/raftfsm/command"
 )
 
 // surroundings are what triggers refer to, as of the last commit.
@@ -31,25 +33,25 @@ type surroundings struct {
 }
 
 // surroundings returns those of all triggers.
-func (s backend) surroundings(ctx context.Context) (w surroundings, err error) {
-	ses, err := s.m.session()
+func (s Service) surroundings(ctx context.Context) (w surroundings, err error) {
+	replica, err := s.Env.Replica()
 	if err != nil {
 		return w, err
 	}
 	if w, err = s.surroundingsOf(ctx, nil); err != nil {
 		return w, err
 	}
-	w.units, err = ses.store.JobUnits(ctx)
+	w.units, err = replica.Store.JobUnits(ctx)
 	return w, err
 }
 
 // surroundingsOf returns surroundings that have only the units of some triggers.
-func (s backend) surroundingsOf(ctx context.Context, set []futago.Trigger) (w surroundings, err error) {
-	ses, err := s.m.session()
+func (s Service) surroundingsOf(ctx context.Context, set []futago.Trigger) (w surroundings, err error) {
+	replica, err := s.Env.Replica()
 	if err != nil {
 		return w, err
 	}
-	if w.nodes, err = ses.repository(ctx); err != nil {
+	if w.nodes, err = replica.Repository(ctx); err != nil {
 		return w, err
 	}
 	seen := map[futago.JobID]bool{}
@@ -58,14 +60,14 @@ func (s backend) surroundingsOf(ctx context.Context, set []futago.Trigger) (w su
 			continue
 		}
 		seen[t.Start.Unit] = true
-		u, err := ses.store.JobUnit(ctx, t.Start.Unit)
+		u, err := replica.Store.JobUnit(ctx, t.Start.Unit)
 		if err == nil {
 			w.units = append(w.units, u)
 		} else if futago.CodeOf(err) != futago.CodeNotFound {
 			return w, err
 		}
 	}
-	list, err := ses.store.Calendars(ctx)
+	list, err := replica.Store.Calendars(ctx)
 	if err != nil {
 		return w, err
 	}
@@ -76,7 +78,7 @@ func (s backend) surroundingsOf(ctx context.Context, set []futago.Trigger) (w su
 
 // fit makes a trigger ready, and checks it against its unit.
 func (w *surroundings) fit(t futago.Trigger) (*trigger.Trigger, error) {
-	x, _, err := serve.FitTrigger(t, w.calendars, w.units)
+	x, _, err := fitTrigger(t, w.calendars, w.units)
 	return x, err
 }
 
@@ -102,20 +104,20 @@ func (w *surroundings) arm(t futago.Trigger) (*trigger.Trigger, error) {
 	return x, nil
 }
 
-func (s backend) Triggers(ctx context.Context) (list []futago.TriggerStatus, err error) {
+func (s Service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err error) {
 	w, err := s.surroundings(ctx)
 	if err != nil {
 		return nil, err
 	}
-	ses, err := s.m.session()
+	replica, err := s.Env.Replica()
 	if err != nil {
 		return nil, err
 	}
-	all, err := ses.store.Triggers(ctx)
+	all, err := replica.Store.Triggers(ctx)
 	if err != nil {
 		return nil, err
 	}
-	waiting, err := ledger.Ledger{Replica: ses.replica}.Waiting(ctx)
+	waiting, err := ledger.Ledger{Replica: replica}.Waiting(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -123,24 +125,24 @@ func (s backend) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 	for i := range waiting {
 		files[waiting[i].Cause.By]++
 	}
-	states, err := ses.store.TriggerStates(ctx)
+	states, err := replica.Store.TriggerStates(ctx)
 	secrets := secretNamesOf(w.units)
 	old := s.oldAgents(ctx, all)
 	for _, t := range all {
 		st := futago.TriggerStatus{Trigger: t, Waiting: files[t.Name]}
 		st.Start = secrets.mask(t.Start)
-		state := serve.TriggerState(states, t.Name)
+		state := triggerState(states, t.Name)
 		st.Session, st.LeftOut, st.Problem = state.Session, state.LeftOut, state.Problem
 		x, err := w.arm(t)
 		if err != nil {
 			st.Problem = err.Error()
 		}
 		if x != nil {
-			st.Next, st.Warnings = x.Outlook(state, s.m.now())
-			st.Warnings = append(st.Warnings, earlyClocks(x, w.units, s.m.now())...)
+			st.Next, st.Warnings = x.Outlook(state, s.Env.Now())
+			st.Warnings = append(st.Warnings, earlyClocks(x, w.units, s.Env.Now())...)
 		}
-		st.Problem = cmp.Or(st.Problem, w.ended(t, cmp.Or(st.Next, s.m.now())))
-		st.Warnings = append(w.warnings(st, s.m.now()), st.Warnings...)
+		st.Problem = cmp.Or(st.Problem, w.ended(t, cmp.Or(st.Next, s.Env.Now())))
+		st.Warnings = append(w.warnings(st, s.Env.Now()), st.Warnings...)
 		if t.File != nil {
 			unchecked := old.Warning(w.nodes.Nodes(t.File.On)...)
 			if unchecked != nil {
@@ -153,11 +155,11 @@ func (s backend) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 }
 
 // oldAgents asks the leader only if a trigger watches files. The triggers are also listed while no manager leads.
-func (s backend) oldAgents(ctx context.Context, all []futago.Trigger) filecheck.OldAgents {
+func (s Service) oldAgents(ctx context.Context, all []futago.Trigger) filecheck.OldAgents {
 	if !slices.ContainsFunc(all, func(t futago.Trigger) bool { return t.File != nil }) {
 		return nil
 	}
-	agents, _ := s.Agents(ctx)
+	agents, _ := s.AgentList(ctx)
 	return filecheck.FindOld(agents)
 }
 
@@ -174,42 +176,42 @@ func earlyClocks(x *trigger.Trigger, units []futago.JobUnit, now time.Time) (lis
 }
 
 // scheduleDoubts is earlyClocks for all stored schedules.
-func (s backend) scheduleDoubts(ctx context.Context, units []futago.JobUnit) (list []string, _ error) {
-	ses, err := s.m.session()
+func (s Service) scheduleDoubts(ctx context.Context, units []futago.JobUnit) (list []string, _ error) {
+	replica, err := s.Env.Replica()
 	if err != nil {
 		return nil, err
 	}
-	records := ses.store.Records()
+	records := replica.Store.Records()
 	all, errTriggers := kinds.TriggersOf(ctx, records, units)
 	if len(all) == 0 {
 		return nil, errTriggers
 	}
-	definitions, errCalendars := ses.store.Calendars(ctx)
-	states, errStates := ses.store.TriggerStates(ctx)
+	definitions, errCalendars := replica.Store.Calendars(ctx)
+	states, errStates := replica.Store.TriggerStates(ctx)
 	calendars, err := calendar.Compile(definitions)
 	for _, t := range all {
 		i := slices.IndexFunc(units, func(u futago.JobUnit) bool { return u.ID == t.Start.Unit })
 		if t.Schedule == nil || i < 0 {
 			continue
 		}
-		list = append(list, unfitRuns(&units[i], &t, serve.TriggerState(states, t.Name))...)
+		list = append(list, unfitRuns(&units[i], &t, triggerState(states, t.Name))...)
 		x, invalid := trigger.New(t, calendars)
 		if invalid != nil { // futago triggers reports it
 			continue
 		}
-		for _, text := range earlyClocks(x, units, s.m.now()) {
+		for _, text := range earlyClocks(x, units, s.Env.Now()) {
 			list = append(list, "trigger "+t.Name+": "+text)
 		}
 	}
 	return list, cmp.Or(errTriggers, errCalendars, errStates, err)
 }
 
-func (s backend) Trigger(ctx context.Context, name string) (t futago.Trigger, err error) {
-	ses, err := s.m.session()
+func (s Service) Trigger(ctx context.Context, name string) (t futago.Trigger, err error) {
+	replica, err := s.Env.Replica()
 	if err != nil {
 		return t, err
 	}
-	if t, err = ses.store.Trigger(ctx, name); err != nil {
+	if t, err = replica.Store.Trigger(ctx, name); err != nil {
 		return t, err
 	}
 	names, err := s.startedSecrets(ctx, nil, t.Start)
@@ -220,15 +222,10 @@ func (s backend) Trigger(ctx context.Context, name string) (t futago.Trigger, er
 	return t, nil
 }
 
-func (s backend) PutTrigger(ctx context.Context, a httpapi.Actor, t futago.Trigger) error {
-	_, err := s.SetTriggers(ctx, a, []futago.Trigger{t})
-	return err
-}
-
 // SetTriggers sets triggers, all or none.
-func (s backend) SetTriggers(ctx context.Context, a httpapi.Actor, list []futago.Trigger) ([]string, error) {
+func (s Service) SetTriggers(ctx context.Context, a service.Actor, list []futago.Trigger) ([]string, error) {
 	var overlaps []string
-	err := setObjects(ctx, s, a, kinds.Triggers, func(ctx context.Context) ([]futago.Trigger, error) {
+	err := serve.SetObjects(ctx, s.Host, a, kinds.Triggers, func(ctx context.Context) ([]futago.Trigger, error) {
 		if err := checkPatterns(ctx, s, kinds.Triggers, list, func(t *futago.Trigger) string { return t.Name }); err != nil {
 			return nil, err
 		}
@@ -252,7 +249,7 @@ func (s backend) SetTriggers(ctx context.Context, a httpapi.Actor, list []futago
 }
 
 // prepareTrigger seals a trigger's secrets and validates it.
-func (s backend) prepareTrigger(ctx context.Context, w *surroundings, names secretNames, t *futago.Trigger) (err error) {
+func (s Service) prepareTrigger(ctx context.Context, w *surroundings, names secretNames, t *futago.Trigger) (err error) {
 	if t.Start, err = s.sealTrigger(ctx, names, *t); err != nil {
 		return err
 	}
@@ -267,34 +264,31 @@ func (s backend) prepareTrigger(ctx context.Context, w *surroundings, names secr
 		return err
 	}
 	before, _ := s.Trigger(ctx, t.Name) // a new one has none
-	w.warnOfEdit(ctx, before, *t, s.m.now())
-	if t.Schedule != nil && usesQuartzSyntax(t.Schedule.Cron) {
-		return s.m.services.RequireVersion(ctx, clusterversion.V2)
-	}
+	w.warnOfEdit(ctx, before, *t, s.Env.Now())
 	return nil
 }
 
-func (s backend) DeleteTrigger(ctx context.Context, a httpapi.Actor, name string) error {
-	return removeObject(ctx, s, a, kinds.Triggers, name)
+func (s Service) DeleteTrigger(ctx context.Context, a service.Actor, name string) error {
+	return s.RemoveObject(ctx, a, kinds.Triggers, name)
 }
 
 // maxPlan bounds a part of a plan.
 const maxPlan = 1000
 
-func (s backend) PlanTriggers(ctx context.Context, from, until time.Time) (p futago.TriggerPlan, err error) {
+func (s Service) PlanTriggers(ctx context.Context, from, until time.Time) (p futago.TriggerPlan, err error) {
 	w, err := s.surroundings(ctx)
 	if err != nil {
 		return p, err
 	}
-	ses, err := s.m.session()
+	replica, err := s.Env.Replica()
 	if err != nil {
 		return p, err
 	}
-	all, err := ses.store.Triggers(ctx)
+	all, err := replica.Store.Triggers(ctx)
 	if err != nil {
 		return p, err
 	}
-	states, err := ses.store.TriggerStates(ctx)
+	states, err := replica.Store.TriggerStates(ctx)
 	if err != nil {
 		return p, err
 	}
@@ -305,7 +299,7 @@ func (s backend) PlanTriggers(ctx context.Context, from, until time.Time) (p fut
 		if x == nil {
 			continue // it starts nothing, and futago triggers says why
 		}
-		state := serve.TriggerState(states, t.Name)
+		state := triggerState(states, t.Name)
 		for _, start := range x.Starts(state, from, until, cmp.Or(limit.Each, maxPlan+1)) {
 			at := cmp.Or(start.Due, start.At)
 			if problem != nil {
@@ -346,7 +340,7 @@ func (w *surroundings) skipped(start futago.JobStart, at time.Time) string {
 // warnOfEdit tells the client what a trigger's new schedule does to its days.
 func (w *surroundings) warnOfEdit(ctx context.Context, before, next futago.Trigger, now time.Time) {
 	old, _ := trigger.New(before, w.calendars) // nil if it was not valid
-	x, u, _ := serve.FitTrigger(next, w.calendars, w.units)
+	x, u, _ := fitTrigger(next, w.calendars, w.units)
 	if u == nil {
 		return
 	}
@@ -354,4 +348,70 @@ func (w *surroundings) warnOfEdit(ctx context.Context, before, next futago.Trigg
 		request := resource.RequestOf(ctx)
 		request.Notes = append(request.Notes, "trigger "+next.Name+": "+text)
 	}
+}
+
+// ChangePlannedRun commits a change as a transition of the trigger, so it cannot race with the run's start.
+func (s Service) ChangePlannedRun(ctx context.Context, a service.Actor, name string, op batch.PlanOperation) (run futago.PlannedStart, _ error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return run, err
+	}
+	states, errStates := replica.Store.TriggerStates(ctx) // first, so that a later change of the trigger is a conflict
+	t, errTrigger := replica.Store.Trigger(ctx, name)
+	units, errUnits := replica.Store.JobUnits(ctx)
+	definitions, err := replica.Store.Calendars(ctx)
+	if err := cmp.Or(errStates, errTrigger, errUnits, err); err != nil {
+		return run, err
+	}
+	calendars, err := calendar.Compile(definitions)
+	if err != nil {
+		return run, err
+	}
+	x, u, err := fitTrigger(t, calendars, units)
+	if err != nil {
+		return run, err
+	}
+	if op.Verb != "release" {
+		err = batch.CheckMarks(u, t.Start.Job, batch.Change{Skip: []futago.JobID{op.Job}})
+	}
+	if op.Verb == "skip" {
+		err = cmp.Or(err, access.CheckApprover(u, a.Name, "skip a job of a planned run"))
+	}
+	if err != nil {
+		return run, err
+	}
+	step, run, err := x.Operate(triggerState(states, name), op, a.Name, s.Env.Now())
+	if err == nil && (op.Verb == "restore" || op.Verb == "move") {
+		err = scheduler.CheckRevived(ctx, replica, u, &t, cmp.Or(run.Due, run.At))
+	}
+	if err != nil {
+		return run, err
+	}
+	step.State.Step++
+	err = s.Propose(ctx, &command.StepTrigger{State: step.State, Reports: step.Reports, Facts: step.Facts}, a)
+	if futago.CodeOf(err) == futago.CodeConflict {
+		err = futago.Errorf(futago.CodeConflict, "the plan was not changed").Wrap(err).WithAction("check futago trigger plan, and try again")
+	}
+	return run, err
+}
+
+// triggerState returns the state of a trigger, which is empty before its first transition.
+func triggerState(states []futago.TriggerState, name string) futago.TriggerState {
+	if i := slices.IndexFunc(states, func(s futago.TriggerState) bool { return s.Trigger == name }); i >= 0 {
+		return states[i]
+	}
+	return futago.TriggerState{Trigger: name}
+}
+
+// fitTrigger compiles a trigger, and checks it against its unit, which it also returns.
+func fitTrigger(t futago.Trigger, calendars map[string]*calendar.Calendar, units []futago.JobUnit) (*trigger.Trigger, *futago.JobUnit, error) {
+	x, err := trigger.New(t, calendars)
+	if err != nil {
+		return nil, nil, err
+	}
+	i := slices.IndexFunc(units, func(u futago.JobUnit) bool { return u.ID == t.Start.Unit })
+	if i < 0 {
+		return x, nil, futago.Errorf(futago.CodeInvalid, "start: unit %q does not exist", t.Start.Unit).WithAction("create it first (futago jobs set)")
+	}
+	return x, &units[i], x.Fits(units[i])
 }

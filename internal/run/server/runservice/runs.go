@@ -1,22 +1,28 @@
-package manager
+// Package runservice answers the requests about commands on nodes and their runs.
+package runservice
 
 import (
 	"context"
 	"fmt"
 	"slices"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/server/jobservice"
 	"github.com/futago/futago/internal/limits"
+	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/run/server/runsecrets"
+	"github.com/futago/futago/internal/site/service"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
 
-// OrderRuns implements [httpapi.RunBackend]. It fails with CodeNotFound when a target is
+// Service implements [service.Runs].
+type Service struct{ *serve.Host }
+
+// OrderRuns orders one run on each node of the targets. It fails with CodeNotFound when a target is
 // neither a node nor a scope.
-func (s backend) OrderRuns(ctx context.Context, a httpapi.Actor, b futago.RunBatch, targets []futago.FacilityID) (o httpapi.OrderedRuns, err error) {
+func (s Service) OrderRuns(ctx context.Context, a service.Actor, b futago.RunBatch, targets []futago.FacilityID) (o service.OrderedRuns, err error) {
 	x, err := s.Repository(ctx)
 	if err != nil {
 		return o, err
@@ -28,11 +34,12 @@ func (s backend) OrderRuns(ctx context.Context, a httpapi.Actor, b futago.RunBat
 	if len(nodes) > limits.CommandNodes {
 		return o, futago.Errorf(futago.CodeInvalid, "the command is for %d nodes, and the limit is %d", len(nodes), limits.CommandNodes).WithAction("run it as a job, or on smaller scopes")
 	}
-	if err := s.m.sealOrder(&b.Order); err != nil {
+	secrets := jobservice.Secrets{Keys: s.Keys, Env: s.Env}
+	if err := secrets.SealOrder(&b.Order); err != nil {
 		return o, err
 	}
 	b.StartBefore = b.StartBefore.UTC()
-	return httpapi.OrderedRuns{Runs: len(nodes), Unmanaged: unmanaged}, s.propose(ctx, &command.OrderRuns{Batch: b, Nodes: nodes}, a)
+	return service.OrderedRuns{Runs: len(nodes), Unmanaged: unmanaged}, s.Propose(ctx, &command.OrderRuns{Batch: b, Nodes: nodes}, a)
 }
 
 // managed returns the managed nodes that targets stand for, each once, and which targets are
@@ -64,23 +71,23 @@ func managed(x *node.Index, targets []futago.FacilityID) (nodes, unmanaged []fut
 }
 
 // StopRuns stops a run, or all of a batch.
-func (s backend) StopRuns(ctx context.Context, a httpapi.Actor, name string, force bool) error {
-	ses, err := s.m.session()
+func (s Service) StopRuns(ctx context.Context, a service.Actor, name string, force bool) error {
+	replica, err := s.Env.Replica()
 	if err != nil {
 		return err
 	}
 	q := futago.RunQuery{Batch: name, Limit: stopLimit}
-	page, err := ses.store.Runs(ctx, q)
-	if err == nil && (page.Next == 0 || ses.machine.Version() < clusterversion.V2) {
-		return s.propose(ctx, &command.StopRuns{Name: name, Force: force}, a)
+	page, err := replica.Store.Runs(ctx, q)
+	if err == nil && page.Next == 0 {
+		return s.Propose(ctx, &command.StopRuns{Name: name, Force: force}, a)
 	}
-	for ; err == nil && len(page.Runs) > 0; page, err = ses.store.Runs(ctx, q) {
+	for ; err == nil && len(page.Runs) > 0; page, err = replica.Store.Runs(ctx, q) {
 		var nodes []futago.FacilityID
 		for i := range page.Runs {
 			nodes = append(nodes, page.Runs[i].Facility)
 		}
-		a.Proposal = newProposalID() // stopping is idempotent
-		if err := s.propose(ctx, &command.StopRuns{Name: name, Force: force, Nodes: &nodes}, a); err != nil || page.Next == 0 {
+		a.Proposal = task.NewID() // stopping is idempotent
+		if err := s.Propose(ctx, &command.StopRuns{Name: name, Force: force, Nodes: &nodes}, a); err != nil || page.Next == 0 {
 			return err
 		}
 		q.Before = page.Next
@@ -92,12 +99,12 @@ func (s backend) StopRuns(ctx context.Context, a httpapi.Actor, name string, for
 const stopLimit = 200
 
 // Runs returns a page of runs.
-func (s backend) Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage, error) {
-	ses, err := s.m.session()
+func (s Service) Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage, error) {
+	replica, err := s.Env.Replica()
 	if err != nil {
 		return futago.RunPage{}, err
 	}
-	page, err := ses.store.Runs(ctx, q)
+	page, err := replica.Store.Runs(ctx, q)
 	for i := range page.Runs {
 		maskRun(&page.Runs[i])
 	}
@@ -105,16 +112,16 @@ func (s backend) Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage, e
 }
 
 // Run returns one run with its output.
-func (s backend) Run(ctx context.Context, name string) (futago.Run, error) {
-	ses, err := s.m.session()
+func (s Service) Run(ctx context.Context, name string) (futago.Run, error) {
+	replica, err := s.Env.Replica()
 	if err != nil {
 		return futago.Run{}, err
 	}
-	run, err := ses.store.Run(ctx, name)
+	run, err := replica.Store.Run(ctx, name)
 	if err != nil {
 		return run, err
 	}
-	secrets, err := runsecrets.Finder{Replica: ses.replica}.Of(ctx, &run)
+	secrets, err := runsecrets.Finder{Replica: replica}.Of(ctx, &run)
 	if err != nil {
 		return futago.Run{}, err
 	}

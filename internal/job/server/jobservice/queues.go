@@ -1,4 +1,4 @@
-package manager
+package jobservice
 
 import (
 	"context"
@@ -8,11 +8,13 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/manager/serve"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // checkQueues refuses units that could deadlock with each other or with the stored ones.
-func checkQueues(ctx context.Context, s backend, list []futago.JobUnit) error {
+func checkQueues(ctx context.Context, s Service, list []futago.JobUnit) error {
 	uses := func(f func(*futago.Job) bool) bool {
 		return slices.ContainsFunc(list, func(u futago.JobUnit) bool { return u.IfBusy != "" || batch.First(&u.Job, f) != nil })
 	}
@@ -23,14 +25,11 @@ func checkQueues(ctx context.Context, s backend, list []futago.JobUnit) error {
 	if err != nil {
 		return err
 	}
-	if err := batch.CheckQueueOrder(units); err != nil || !uses(batch.QueuesNet) {
-		return err
-	}
-	return s.m.services.RequireVersion(ctx, clusterversion.V3)
+	return batch.CheckQueueOrder(units)
 }
 
 // queueDoubts warns of units that can deadlock if a queue has too few slots.
-func queueDoubts(ctx context.Context, s backend, list []futago.JobUnit) (doubts []string) {
+func queueDoubts(ctx context.Context, s Service, list []futago.JobUnit) (doubts []string) {
 	hasQueuedNet := func(u futago.JobUnit) bool { return batch.First(&u.Job, batch.QueuesNet) != nil }
 	if !slices.ContainsFunc(list, hasQueuedNet) {
 		return nil
@@ -51,12 +50,12 @@ func queueDoubts(ctx context.Context, s backend, list []futago.JobUnit) (doubts 
 }
 
 // unitsWith returns the stored units as they are once some are set.
-func unitsWith(ctx context.Context, s backend, list []futago.JobUnit) (map[futago.JobID]*futago.JobUnit, error) {
-	ses, err := s.m.session()
+func unitsWith(ctx context.Context, s Service, list []futago.JobUnit) (map[futago.JobID]*futago.JobUnit, error) {
+	replica, err := s.Env.Replica()
 	if err != nil {
 		return nil, err
 	}
-	stored, err := ses.store.JobUnits(ctx)
+	stored, err := replica.Store.JobUnits(ctx)
 	units := map[futago.JobID]*futago.JobUnit{}
 	for _, u := range slices.Concat(stored, list) {
 		units[u.ID] = &u
@@ -87,4 +86,20 @@ func unfitRuns(u *futago.JobUnit, t *futago.Trigger, state futago.TriggerState) 
 		}
 	}
 	return list
+}
+
+func (s Service) JobQueues(ctx context.Context) ([]futago.JobQueue, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
+	}
+	return replica.Store.JobQueues(ctx)
+}
+
+func (s Service) PutJobQueue(ctx context.Context, a service.Actor, q futago.JobQueue) error {
+	return serve.SetObjects(ctx, s.Host, a, kinds.JobQueues, serve.Given(q))
+}
+
+func (s Service) DeleteJobQueue(ctx context.Context, a service.Actor, name string) error {
+	return s.RemoveObject(ctx, a, kinds.JobQueues, name)
 }

@@ -1,0 +1,33 @@
+package ledger
+
+import (
+	"context"
+	"slices"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/job/work"
+)
+
+// AlertWork lists the unfinished work that keeps some alerts open, which resolving them gives up.
+func (l Ledger) AlertWork(ctx context.Context, ids []uint64) (list []work.UnfinishedWork, _ error) {
+	var subjects []alert.Subject
+	for _, id := range ids {
+		a, found, err := alert.Live.Get(ctx, l.Replica.Records(), alert.DocName(id))
+		if err != nil {
+			return nil, err
+		}
+		if found && a.Open() {
+			subjects = append(subjects, a.Subject)
+		}
+	}
+	records, err := l.OfAlerts(ctx, subjects...)
+	if len(records) == 0 || err != nil {
+		return nil, err
+	}
+	held := map[string]bool{}
+	for i := range records {
+		held[records[i].ID] = true
+	}
+	list, err = l.List(ctx, "")
+	return slices.DeleteFunc(list, func(w work.UnfinishedWork) bool { return !held[w.ID] }), err
+}
