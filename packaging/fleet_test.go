@@ -48,7 +48,7 @@ const fleetPrelude = `
 const fleetInstall = `
 	m repository rules set - <<<'rules: [{subnet: 0.0.0.0/0}]'
 	serve old futago-linux-$ARCH && serve old.exe futago-windows-amd64.exe
-	m token agent --agents 21 --valid 8760h -o json >token.json
+	m token agent --agents 21 --expires 8760h -o json >token.json
 	field() { python3 -c "import json; print(json.load(open('token.json'))['$1'])"; }
 	field install_sh >install.sh && field install_powershell >install.ps1 && field token >token
 	for h in h{1..21}; do await at $h systemctl is-active default.target; done

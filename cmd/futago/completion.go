@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/alecthomas/kong"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type completionCmd struct {
@@ -215,7 +215,7 @@ func (c *namesCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	return e.Print(objects, func(t *tabwriter.Writer) {
+	return e.Print(objects, func(t *aligned.Writer) {
 		for _, name := range cli.NamesOfObjects(objects) {
 			cli.Row(t, name)
 		}

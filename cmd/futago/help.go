@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/alecthomas/kong"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/internal/version"
 )
@@ -155,5 +155,5 @@ type versionCmd struct{}
 
 // Run prints the version.
 func (*versionCmd) Run(e *cli.Env) error {
-	return e.Print(map[string]string{"version": version.String()}, func(t *tabwriter.Writer) { cli.Row(t, version.String()) })
+	return e.Print(map[string]string{"version": version.String()}, func(t *aligned.Writer) { cli.Row(t, version.String()) })
 }

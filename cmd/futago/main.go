@@ -40,7 +40,6 @@ func run(ctx context.Context, args []string, out, errw io.Writer) int {
 		e.UseLogin(k.Command())
 		defer showElapsed(e, e.Command)()
 		err := k.Run(e, &agentcmd.Env{Ctx: ctx, Out: out, Globals: &c.Globals.Globals})
-		err = cli.ExplainOldManager(e, err)
 		// Exit code 5 promises that nothing was changed.
 		if code := futago.CodeOf(err); (code == futago.CodeUnavailable || code == futago.CodeNotLeader) && slices.ContainsFunc(e.Clients, cli.CutOff) {
 			err = futago.Errorf(futago.CodeUnknown, "the command partially took effect").Wrap(err)
@@ -56,11 +55,9 @@ func ofCommand(k *kong.Context, err error) error {
 		return err
 	}
 	for _, flag := range k.Flags() {
-		for _, alias := range flag.Aliases { // a renamed flag keeps the name of its field as an alias
-			rest, named := strings.CutPrefix(e.Message, "body."+alias+":")
-			if named && flag.Set {
-				e.Message = "--" + flag.Name + ":" + rest
-			}
+		field := flag.Tag.Get("field") // its name in the request, if that differs
+		if rest, named := strings.CutPrefix(e.Message, "body."+field+":"); named && flag.Set {
+			e.Message = "--" + flag.Name + ":" + rest
 		}
 	}
 	e.Message = strings.TrimPrefix(strings.TrimPrefix(e.Message, "body."), "query.")

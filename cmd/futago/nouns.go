@@ -2,7 +2,6 @@ package main
 
 import (
 	"slices"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/cmd/futago/internal/eventcmd"
@@ -14,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/yamljson"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // Without a verb, these nouns show one object in the singular, and list in the plural.
@@ -64,7 +64,7 @@ func (c *agentShowCmd) Run(e *cli.Env) error {
 			*out = all[slices.IndexFunc(all, func(a futago.AgentStatus) bool { return a.ID == id })]
 		}
 		return err
-	}, func(t *tabwriter.Writer, a futago.AgentStatus) {
+	}, func(t *aligned.Writer, a futago.AgentStatus) {
 		_ = yamljson.Write(t, []futago.AgentStatus{a}) // Flush reports write errors
 	})
 }

@@ -283,26 +283,6 @@ func checkOneWrite(t *testing.T, m *stubManager, command, arguments string) {
 	}
 }
 
-// An older manager has no PATCH. The command then writes back, and begins again if another change came first.
-func TestPatchAtOlderManager(t *testing.T) {
-	m := newStubManager(t)
-	m.object = `{"id":"S","name":"kept","nodes":["a","b"]}`
-	statuses := []int{405, 404, 412, 200, 412, 200, 200}
-	m.answer = func(*http.Request) int { return statuses[len(m.requests)-1] }
-	code, output, requests := m.run(t, "scope set S --add c --drop a")
-	const path = "/api/v1/scopes/S"
-	read, merged := stubRequest{"GET", path, "", ""}, stubRequest{"PUT", path, `"1"`, `{"id":"S","name":"kept","nodes":["b","c"]}`}
-	want := []stubRequest{
-		{"PATCH", path, "", `{"add_nodes":["c"],"drop_nodes":["a"]}`},
-		read,
-		{"PUT", path, "*", `{"id":"S","nodes":["c"]}`},
-		read, merged, read, merged,
-	}
-	if code != 0 || !slices.Equal(requests, want) {
-		t.Errorf("exit code %d, %s\n got %v\nwant %v", code, output, requests, want)
-	}
-}
-
 func TestEffectInWordsAndJSON(t *testing.T) {
 	m := newStubManager(t)
 	for line, want := range map[string]string{

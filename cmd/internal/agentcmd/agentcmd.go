@@ -13,7 +13,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/pelletier/go-toml/v2"
@@ -29,6 +28,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/host/memlimit"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -350,7 +350,7 @@ func state(r *journal.Run, hidden bool) string {
 }
 
 func (s *statusOutput) print(w io.Writer) {
-	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
+	t := aligned.NewWriter(w)
 	defer t.Flush()
 	line := func(name, format string, args ...any) { fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(format, args...)) }
 	if !s.Running {

@@ -26,7 +26,9 @@ type deliberateBreak struct {
 }
 
 // deliberateBreaks lists the breaks since the last release.
-var deliberateBreaks = []deliberateBreak{}
+var deliberateBreaks = []deliberateBreak{
+	{cli, []string{}, "the spellings that the manual did not show"},
+}
 
 // wantOnlyDeliberate requires that the breaks that were found are exactly those that are listed.
 func wantOnlyDeliberate(t *testing.T, of surface, found []string) {

@@ -8,12 +8,12 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 	"unicode"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // Report is what the two histories differ in.
@@ -46,7 +46,7 @@ func (r *Report) write() error {
 		return err
 	}
 	var text strings.Builder
-	t := tabwriter.NewWriter(&text, 0, 8, 2, ' ', 0)
+	t := aligned.NewWriter(&text)
 	r.Table(t)
 	if err := t.Flush(); err != nil {
 		return err

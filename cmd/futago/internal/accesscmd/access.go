@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/httpapi"
@@ -13,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/yamljson"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type AccessCmds struct {
@@ -46,7 +46,7 @@ func (c *certificateLoadCmd) Run(e *cli.Env) error {
 	k := access.Certificates
 	return cli.Call(e, func(cl *client.Client, out *access.Certificate) error {
 		return cl.Do(e.Ctx, http.MethodPut, cli.ObjectPath(k.Info, c.Name), cli.NewKey(), access.Certificate{Name: c.Name, Chain: string(chain), Key: resource.Secret(key)}, out)
-	}, func(t *tabwriter.Writer, v access.Certificate) {
+	}, func(t *aligned.Writer, v access.Certificate) {
 		cli.Row(t, cli.ObjectTitle(k.Info, c.Name)+" set: "+cli.Printable(strings.Join(k.Row(&v), ", "))+e.Did())
 	})
 }
@@ -55,7 +55,7 @@ func (c *certificateLoadCmd) Run(e *cli.Env) error {
 func showYAML[T any](e *cli.Env, collection, name string) error {
 	return cli.Call(e, func(cl *client.Client, out *T) error {
 		return cl.Get(e.Ctx, "/api/v1/"+collection+"/"+url.PathEscape(name), nil, out)
-	}, func(t *tabwriter.Writer, v T) {
+	}, func(t *aligned.Writer, v T) {
 		_ = yamljson.Write(t, []T{v}) // Flush reports write errors
 	})
 }
@@ -84,7 +84,7 @@ type userSetCmd struct {
 func (c *userSetCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *httpapi.UserView) error {
 		return cl.Do(e.Ctx, http.MethodPut, "/api/v1/users/"+url.PathEscape(c.Name)+c.Request(e), cli.NewKey(), UserRequest{Role: c.Role}, out)
-	}, func(t *tabwriter.Writer, _ httpapi.UserView) {
+	}, func(t *aligned.Writer, _ httpapi.UserView) {
 		has := " has"
 		if c.DryRun {
 			has = " would have"

@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"os"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"golang.org/x/term"
@@ -17,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	agentfleet "github.com/futago/futago/internal/run/fleet"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type UserCmd struct {
@@ -34,7 +34,7 @@ type userListCmd struct{}
 func (*userListCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(c *client.Client, out *[]httpapi.UserView) error {
 		return c.Get(e.Ctx, "/api/v1/users", nil, out)
-	}, func(t *tabwriter.Writer, us []httpapi.UserView) {
+	}, func(t *aligned.Writer, us []httpapi.UserView) {
 		cli.Row(t, "NAME", "ROLE", cli.Zoned("CREATED"))
 		for _, u := range us {
 			cli.Row(t, u.Name, u.Role, u.CreatedAt.Local().Format(time.DateTime))
@@ -68,7 +68,7 @@ func (c *userAddCmd) Run(e *cli.Env) error {
 	}
 	return cli.Call(e, func(cl *client.Client, out *struct{}) error {
 		return cl.Do(e.Ctx, http.MethodPost, "/api/v1/users"+cli.DryRunQuery(c.DryRun), cli.NewKey(), UserRequest{c.Name, c.Role, pw}, out)
-	}, func(t *tabwriter.Writer, _ struct{}) { cli.Row(t, "User "+c.Name+" "+c.Outcome("added")+"."+e.Did()) })
+	}, func(t *aligned.Writer, _ struct{}) { cli.Row(t, "User "+c.Name+" "+c.Outcome("added")+"."+e.Did()) })
 }
 
 type userPasswordCmd struct {
@@ -84,7 +84,7 @@ func (c *userPasswordCmd) Run(e *cli.Env) error {
 	}
 	return cli.Call(e, func(cl *client.Client, out *struct{}) error {
 		return cl.Do(e.Ctx, http.MethodPut, "/api/v1/users/"+url.PathEscape(c.Name)+cli.DryRunQuery(c.DryRun), cli.NewKey(), UserRequest{Password: pw}, out)
-	}, func(t *tabwriter.Writer, _ struct{}) {
+	}, func(t *aligned.Writer, _ struct{}) {
 		cli.Row(t, "Password of "+c.Name+" "+c.Outcome("set")+"."+e.Did())
 	})
 }
@@ -143,7 +143,7 @@ type tokenListCmd struct{}
 func (*tokenListCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(c *client.Client, out *[]httpapi.TokenView) error {
 		return c.Get(e.Ctx, "/api/v1/tokens", nil, out)
-	}, func(t *tabwriter.Writer, ts []httpapi.TokenView) {
+	}, func(t *aligned.Writer, ts []httpapi.TokenView) {
 		cli.Row(t, "ID", "NAME", "ROLE", "CREATED BY", cli.Zoned("EXPIRES"))
 		for _, k := range ts {
 			expires := "never"
@@ -183,7 +183,7 @@ func (c *tokenCreateCmd) Run(e *cli.Env) error {
 	}
 	return cli.Call(e, func(cl *client.Client, out *created) error {
 		return cl.Do(e.Ctx, http.MethodPost, "/api/v1/tokens"+cli.DryRunQuery(c.DryRun), cli.NewKey(), in, out)
-	}, func(t *tabwriter.Writer, k created) { cli.Row(t, cmp.Or(k.Token, "The token would be created.")) })
+	}, func(t *aligned.Writer, k created) { cli.Row(t, cmp.Or(k.Token, "The token would be created.")) })
 }
 
 type tokenRemoveCmd struct {
@@ -198,7 +198,7 @@ func (c *tokenRemoveCmd) Run(e *cli.Env) error {
 
 type tokenJoinCmd struct {
 	Member string        `help:"Which member joins: ${enum}." enum:"a,b,w" default:"b"`
-	Valid  time.Duration `name:"expires" aliases:"valid" help:"Validity period of the token." default:"1h"`
+	Valid  time.Duration `name:"expires" field:"valid" help:"Validity period of the token." default:"1h"`
 }
 
 // Help tells the uses.
@@ -218,12 +218,12 @@ func (c *tokenJoinCmd) Run(e *cli.Env) error {
 	}
 	return cli.Call(e, func(cl *client.Client, out *issued) error {
 		return cl.Do(e.Ctx, http.MethodPost, "/api/v1/join-tokens", cli.NewKey(), in, out)
-	}, func(t *tabwriter.Writer, k issued) { cli.Row(t, k.Token) })
+	}, func(t *aligned.Writer, k issued) { cli.Row(t, k.Token) })
 }
 
 type tokenAgentCmd struct {
 	Agents   int                 `help:"Number of agents that may enrol with it." default:"1"`
-	Valid    time.Duration       `name:"expires" aliases:"valid" help:"Validity period of the token." default:"1h"`
+	Valid    time.Duration       `name:"expires" field:"valid" help:"Validity period of the token." default:"1h"`
 	Facility []futago.FacilityID `aliases:"on" help:"Restrict the agents to these nodes. Also --on." placeholder:"ID"`
 	Install  string              `help:"Print a command for sh or powershell that installs and enrols the agent." enum:"sh,powershell," default:"" placeholder:"SHELL"`
 }
@@ -231,7 +231,7 @@ type tokenAgentCmd struct {
 // Help tells the uses.
 func (*tokenAgentCmd) Help() string {
 	return "The host that uses it becomes an agent. Without --facility, it serves the nodes that have one of its names and one of its addresses.\n\n" +
-		cli.Examples("futago token agent", "futago token agent --install sh", "futago token agent --agents 200 --valid 8760h    for an image shared by many hosts", "futago token agent --facility DB1")
+		cli.Examples("futago token agent", "futago token agent --install sh", "futago token agent --agents 200 --expires 8760h    for an image shared by many hosts", "futago token agent --facility DB1")
 }
 
 // Run prints the token alone, so that it can be piped.
@@ -246,7 +246,7 @@ func (c *tokenAgentCmd) Run(e *cli.Env) error {
 			return futago.Errorf(futago.CodeIncompatible, "this manager serves no agents").WithAction("upgrade it")
 		}
 		return err
-	}, func(t *tabwriter.Writer, k httpapi.JoinToken) {
+	}, func(t *aligned.Writer, k httpapi.JoinToken) {
 		cli.Row(t, cmp.Or(map[string]string{"sh": k.InstallSh, "powershell": k.InstallPowerShell}[c.Install], k.Token))
 	})
 }

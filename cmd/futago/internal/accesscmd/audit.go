@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"net/url"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type auditCmd struct {
@@ -41,7 +41,7 @@ func (c auditListCmd) fetch(e *cli.Env, cl *client.Client, out *access.Page) err
 
 // Run prints a table.
 func (c *auditListCmd) Run(e *cli.Env) error {
-	return cli.Call(e, func(cl *client.Client, out *access.Page) error { return c.fetch(e, cl, out) }, func(t *tabwriter.Writer, p access.Page) {
+	return cli.Call(e, func(cl *client.Client, out *access.Page) error { return c.fetch(e, cl, out) }, func(t *aligned.Writer, p access.Page) {
 		cli.Row(t, "ID", cli.Zoned("TIME"), "WHO", "FROM", "OUTCOME", "REQUEST")
 		for _, v := range p.Entries {
 			cli.Row(t, v.ID, v.At.Local().Format(time.DateTime), cli.Printable(cmp.Or(v.Who, "-")), v.From, v.Outcome, cli.Printable(cmp.Or(v.Request, v.Detail)))
@@ -65,7 +65,7 @@ func (c *auditShowCmd) Run(e *cli.Env) error {
 		}
 		*out = p.Entries[0]
 		return nil
-	}, func(t *tabwriter.Writer, v access.Entry) {
+	}, func(t *aligned.Writer, v access.Entry) {
 		cli.RowsOf(t, "Time", v.At.Local().Format(time.DateTime), "Who", v.Who, "From", v.From, "Manager", string(v.Member), "Request", v.Request, "Outcome", v.Outcome, "Arguments", v.Detail)
 		for _, change := range v.Changes {
 			cli.Row(t, "\n"+cli.Printable(change.Object))

@@ -3,12 +3,12 @@ package accesscmd
 import (
 	"net/http"
 	"slices"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type directoryCmd struct {
@@ -39,7 +39,7 @@ func (c *directoryTestCmd) Run(e *cli.Env) error {
 		err := cl.Do(e.Ctx, http.MethodPost, cli.ObjectPath(access.Directories.Info, c.Name)+"/test", "", trial, out)
 		steps, failed = *out, slices.IndexFunc(*out, func(s access.Step) bool { return !s.OK })
 		return err
-	}, func(t *tabwriter.Writer, steps []access.Step) {
+	}, func(t *aligned.Writer, steps []access.Step) {
 		cli.Row(t, "SERVER", "STEP", "RESULT", "DETAIL")
 		for _, s := range steps {
 			cli.Row(t, s.Server, s.Step, map[bool]string{true: "ok", false: "FAILED"}[s.OK], cli.Printable(s.Detail))

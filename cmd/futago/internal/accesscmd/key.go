@@ -3,12 +3,12 @@ package accesscmd
 import (
 	"fmt"
 	"net/http"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/replica/keyring"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type keyCmd struct {
@@ -34,7 +34,7 @@ func (*keyRotateCmd) Run(e *cli.Env) error {
 	}, showKey)
 }
 
-func showKey(t *tabwriter.Writer, k keyring.SecretKey) {
+func showKey(t *aligned.Writer, k keyring.SecretKey) {
 	if k.Generation == 0 {
 		cli.Row(t, "Secrets are sealed with the cluster's original key.")
 		return

@@ -12,7 +12,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/cmd/futago/internal/hostconfig"
@@ -20,6 +19,7 @@ import (
 	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type LoginCmd struct {
@@ -64,7 +64,7 @@ func (c *LoginCmd) Run(e *cli.Env) error {
 		fmt.Fprintf(e.Err, "Warning: commands still use the manager in %s, unless you pass --api %s.\n", dir, l.API[0])
 	}
 	l.Token, l.CA = "", ""
-	return e.Print(l, func(t *tabwriter.Writer) { cli.Row(t, "Signed in as "+l.User+" until "+cli.Shortly(l.ExpiresAt)+".") })
+	return e.Print(l, func(t *aligned.Writer) { cli.Row(t, "Signed in as "+l.User+" until "+cli.Shortly(l.ExpiresAt)+".") })
 }
 
 // target returns the managers, the user and the CA of the new login.
@@ -136,5 +136,5 @@ func (*LogoutCmd) Run(e *cli.Env) error {
 	} else if err != nil {
 		return err
 	}
-	return e.Print(struct{}{}, func(t *tabwriter.Writer) { cli.Row(t, outcome) })
+	return e.Print(struct{}{}, func(t *aligned.Writer) { cli.Row(t, outcome) })
 }

@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type oidcCmd struct {
@@ -30,7 +30,7 @@ type oidcSessionsCmd struct{}
 // Run prints the sessions, oldest first.
 func (*oidcSessionsCmd) Run(e *cli.Env) error {
 	read := func(cl *client.Client, out *[]sso.Listed) error { return cl.Get(e.Ctx, sso.SessionsPath, nil, out) }
-	return cli.Call(e, read, func(t *tabwriter.Writer, list []sso.Listed) {
+	return cli.Call(e, read, func(t *aligned.Writer, list []sso.Listed) {
 		cli.Row(t, "ID", "USER", "ROLE", cli.Zoned("STARTED"), "EXPIRES")
 		for _, s := range list {
 			cli.Row(t, s.ID, cli.Printable(s.User), s.Role, s.Started.Local().Format(time.DateTime), s.Expires.Local().Format(time.DateTime))
@@ -64,7 +64,7 @@ func (c *oidcTestCmd) Run(e *cli.Env) error {
 		err := cl.Do(e.Ctx, http.MethodPost, oidcTestPath, "", p, out)
 		steps = *out
 		return err
-	}, func(t *tabwriter.Writer, steps []sso.Step) {
+	}, func(t *aligned.Writer, steps []sso.Step) {
 		cli.Row(t, "STEP", "RESULT", "DETAIL")
 		for _, s := range steps {
 			cli.Row(t, s.Step, map[bool]string{true: "ok", false: "FAILED"}[s.OK], cli.Printable(s.Detail))

@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -18,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 const alertsPath = "/api/v1/alerts"
@@ -44,7 +44,7 @@ type channelTestCmd struct {
 func (c *channelTestCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, _ *struct{}) error {
 		return cl.Do(e.Ctx, http.MethodPost, cli.ObjectPath(notify.Channels.Info, c.Name)+"/test", "", nil, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { cli.Row(t, "Channel "+c.Name+" accepted the test message.") })
+	}, func(t *aligned.Writer, _ struct{}) { cli.Row(t, "Channel "+c.Name+" accepted the test message.") })
 }
 
 type alertCmd struct {
@@ -95,7 +95,7 @@ func (c *alertListCmd) Run(e *cli.Env) error {
 			cli.WarnIfLeaderless(e, cl)
 		}
 		return err
-	}, func(t *tabwriter.Writer, page alert.Page) {
+	}, func(t *aligned.Writer, page alert.Page) {
 		if len(page.Alerts) == 0 {
 			cli.Row(t, "No alerts.")
 			return
@@ -140,7 +140,7 @@ func (*alertScopesCmd) Run(e *cli.Env) error {
 		}
 		*out = append([]alert.ScopeStatus{}, page.Scopes...)
 		return err
-	}, func(t *tabwriter.Writer, scopes []alert.ScopeStatus) {
+	}, func(t *aligned.Writer, scopes []alert.ScopeStatus) {
 		cli.Row(t, "SCOPE", "CRITICAL", "WARNING", "UNKNOWN", "OK", "NOT MONITORED")
 		for _, s := range scopes {
 			cli.Row(t, s.Scope, s.Nodes[alert.Critical], s.Nodes[alert.Warning], s.Nodes[alert.Unknown], s.Nodes[alert.OK], s.Nodes[alert.NotMonitored])
@@ -156,7 +156,7 @@ type alertWhyCmd struct {
 func (c *alertWhyCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *alert.Alert) error {
 		return cl.Get(e.Ctx, fmt.Sprint(alertsPath, "/", c.ID), nil, out)
-	}, func(t *tabwriter.Writer, a alert.Alert) {
+	}, func(t *aligned.Writer, a alert.Alert) {
 		cli.RowsOf(t, fmt.Sprint("Alert ", a.ID), a.Title(), "Priority", string(a.Priority), "State", a.Status(), "Message", a.Message)
 		var labels []string
 		for _, name := range slices.Sorted(maps.Keys(a.Labels)) {
@@ -225,7 +225,7 @@ func (c *alertOperateCmd) Run(e *cli.Env, k *kong.Context) error {
 			done += len(chunk)
 		}
 		return nil
-	}, func(t *tabwriter.Writer, ids []uint64) {
+	}, func(t *aligned.Writer, ids []uint64) {
 		cli.Row(t, fmt.Sprint("Alerts updated: ", len(ids)))
 		if ahead.Name != "" {
 			printSilence(t, ahead)

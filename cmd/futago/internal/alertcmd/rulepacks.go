@@ -6,16 +6,15 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/eventrule/packs"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/yamljson"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type ruleShippedCmd struct {
@@ -26,7 +25,7 @@ type ruleShippedCmd struct {
 func (c *ruleShippedCmd) Run(e *cli.Env) error {
 	if len(c.Packs) == 0 {
 		all := packs.All()
-		return e.Print(all, func(t *tabwriter.Writer) {
+		return e.Print(all, func(t *aligned.Writer) {
 			cli.Row(t, "PACK", "RULES", "DESCRIPTION")
 			for _, p := range all {
 				cli.Row(t, p.Name, strconv.Itoa(len(p.Rules)), p.Description)
@@ -37,7 +36,7 @@ func (c *ruleShippedCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	return e.Print(list, func(t *tabwriter.Writer) {
+	return e.Print(list, func(t *aligned.Writer) {
 		_ = yamljson.Write(t, list) // Flush reports write errors
 	})
 }
@@ -64,18 +63,14 @@ func (c *ruleAddCmd) Run(e *cli.Env) error {
 		path := eventrule.Rules.Path()
 		if updated == 0 {
 			q := url.Values{"keep_existing": {"true"}, "dry_run": {strconv.FormatBool(c.DryRun)}}
-			err := cl.Do(e.Ctx, http.MethodPost, path+"?"+q.Encode(), cli.NewKey(), list, written)
-			// A manager before 0.6.0 refuses the parameter. A rule that is invalid is refused again.
-			if e.Written.Status != http.StatusUnprocessableEntity {
-				return err
-			}
+			return cl.Do(e.Ctx, http.MethodPost, path+"?"+q.Encode(), cli.NewKey(), list, written)
 		}
 		*written = []resource.Object{}
 		if len(changes) == 0 {
 			return nil
 		}
 		return cl.Do(e.Ctx, http.MethodPost, path+cli.DryRunQuery(c.DryRun), cli.NewKey(), changes, written)
-	}, func(t *tabwriter.Writer, written []resource.Object) {
+	}, func(t *aligned.Writer, written []resource.Object) {
 		effect := "added"
 		if c.DryRun {
 			effect = "that would be added"
@@ -89,21 +84,13 @@ func (c *ruleAddCmd) Run(e *cli.Env) error {
 }
 
 // packChanges returns the rules of packs that the cluster lacks or has in an earlier form, and how many are the latter.
-// It removes from the list, in place, what the cluster's version cannot store.
 func packChanges(e *cli.Env, cl *client.Client, list []eventrule.Rule) (changes []eventrule.Rule, updated int, _ error) {
-	status, err := cl.Status(e.Ctx)
-	if err != nil {
-		return nil, 0, err
-	}
 	var stored []eventrule.Rule
 	if err := cl.Get(e.Ctx, eventrule.Rules.Path(), nil, &stored); err != nil {
 		return nil, 0, err
 	}
 	for i := range list {
 		r := &list[i]
-		if status.ClusterVersion < clusterversion.V8 {
-			r.Condition, r.Part, r.Recovery = "", "", ""
-		}
 		k := slices.IndexFunc(stored, func(s eventrule.Rule) bool { return s.Name == r.Name })
 		if k < 0 {
 			changes = append(changes, *r)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -13,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/resource/yamljson"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // RuleCmds are the commands of event rules.
@@ -50,7 +50,7 @@ func (c *ruleTestCmd) Run(e *cli.Env) error {
 	}
 	return cli.Call(e, func(cl *client.Client, out *eventrule.Report) error {
 		return cl.Do(e.Ctx, http.MethodPost, "/api/v1/rule-tests", cli.NewKey(), d, out)
-	}, func(t *tabwriter.Writer, r eventrule.Report) {
+	}, func(t *aligned.Writer, r eventrule.Report) {
 		cli.Row(t, "EVENT", cli.Zoned("TIME"), "ALERT", "EFFECT", "MESSAGE")
 		for _, f := range r.Findings {
 			id := "-"
@@ -71,7 +71,7 @@ func (c *ruleTestCmd) Run(e *cli.Env) error {
 
 type mibCmd struct {
 	cli.KindCmd[mib.Module]
-	Upload mibUploadCmd `cmd:"" aliases:"add" help:"Compile MIB files and store their names."`
+	Upload mibUploadCmd `cmd:"" help:"Compile MIB files and store their names."`
 }
 
 type mibUploadCmd struct {
@@ -91,7 +91,7 @@ func (c *mibUploadCmd) Run(e *cli.Env) error {
 	}
 	return cli.Call(e, func(cl *client.Client, out *[]mib.Report) error {
 		return cl.Do(e.Ctx, http.MethodPost, "/api/v1/mib-uploads"+cli.DryRunQuery(c.DryRun), cli.NewKey(), files, out)
-	}, func(t *tabwriter.Writer, reports []mib.Report) {
+	}, func(t *aligned.Writer, reports []mib.Report) {
 		cli.Row(t, "MIB", "NAMES", "TRAPS", "MISSING IMPORTS (OPTIONAL)")
 		for _, r := range reports {
 			cli.Row(t, r.Module, r.Names, r.Traps, cmp.Or(strings.Join(r.Missing, " "), "-"))

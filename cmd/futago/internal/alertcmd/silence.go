@@ -4,14 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -38,7 +37,7 @@ func (c *silenceAddCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *alert.Silence) error { return c.create(e, cl, out) }, printSilence)
 }
 
-func printSilence(t *tabwriter.Writer, s alert.Silence) {
+func printSilence(t *aligned.Writer, s alert.Silence) {
 	cli.Row(t, "Silence "+s.Name+" lasts until "+cli.Shortly(s.Until)+". To end it: futago silence remove "+s.Name)
 }
 
@@ -69,23 +68,6 @@ func (c *silenceAddCmd) create(e *cli.Env, cl *client.Client, s *alert.Silence) 
 		s.Priorities = []alert.Priority{alert.Priority(c.Priority)}
 	}
 	s.Name = fmt.Sprintf("%.50s-%.8s", cmp.Or(c.On, "silence"), cli.NewKey())
-	return putTemporarySilence(e, cl, s)
-}
-
-// putTemporarySilence creates a silence that apply does not prune. A cluster below version 6
-// refuses the field, and gets an ordinary silence.
-func putTemporarySilence(e *cli.Env, cl *client.Client, s *alert.Silence) error {
-	path := cli.ObjectPath(alert.Silences.Info, s.Name)
-	s.Temporary = true
-	err := cl.Do(e.Ctx, http.MethodPut, path, cli.NewKey(), s, nil)
-	code := futago.CodeOf(err)
-	if code != futago.CodeInvalid && code != futago.CodeIncompatible {
-		return err
-	}
-	status, failure := cl.Status(e.Ctx)
-	if failure == nil && status.ClusterVersion >= clusterversion.V6 {
-		return err
-	}
-	s.Temporary = false
-	return cl.Do(e.Ctx, http.MethodPut, path, cli.NewKey(), s, nil)
+	s.Temporary = true // apply does not prune it
+	return cl.Do(e.Ctx, http.MethodPut, cli.ObjectPath(alert.Silences.Info, s.Name), cli.NewKey(), s, nil)
 }

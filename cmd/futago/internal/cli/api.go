@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/internal/client"
@@ -18,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/yamljson"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -81,7 +81,7 @@ func (e *Env) ClientConfig() (client.Config, error) {
 }
 
 // Call makes one request and prints its result with show, or as JSON.
-func Call[T any](e *Env, request func(c *client.Client, out *T) error, show func(t *tabwriter.Writer, v T)) error {
+func Call[T any](e *Env, request func(c *client.Client, out *T) error, show func(t *aligned.Writer, v T)) error {
 	c, err := e.Client()
 	if err != nil {
 		return err
@@ -92,11 +92,11 @@ func Call[T any](e *Env, request func(c *client.Client, out *T) error, show func
 	if err := request(c, &v); err != nil {
 		return err
 	}
-	return e.printWritten(v, e.Written.Report, func(t *tabwriter.Writer) { show(t, v) })
+	return e.printWritten(v, e.Written.Report, func(t *aligned.Writer) { show(t, v) })
 }
 
 // Print writes v as JSON or by show, as --output says.
-func (e *Env) Print(v any, show func(t *tabwriter.Writer)) error {
+func (e *Env) Print(v any, show func(t *aligned.Writer)) error {
 	if e.Global.yaml {
 		return PrintRecord(e, v)
 	}
@@ -127,7 +127,7 @@ func PrintRecord[T any](e *Env, v T) error {
 func Zoned(title string) string { return title + time.Now().Format("(MST)") }
 
 // Row writes one line of a table.
-func Row(t *tabwriter.Writer, cells ...any) {
+func Row(t *aligned.Writer, cells ...any) {
 	for i, c := range cells {
 		if i > 0 {
 			fmt.Fprint(t, "\t")
@@ -138,7 +138,7 @@ func Row(t *tabwriter.Writer, cells ...any) {
 }
 
 // RowsOf writes a row for each pair of a name and a text that is not empty.
-func RowsOf(t *tabwriter.Writer, pairs ...string) {
+func RowsOf(t *aligned.Writer, pairs ...string) {
 	for pair := range slices.Chunk(pairs, 2) {
 		if pair[1] != "" {
 			Row(t, pair[0], Printable(pair[1]))

@@ -4,10 +4,10 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type DryRunFlag struct {
@@ -49,7 +49,7 @@ func (f RemoveFlags) RemoveWith(e *Env, path string, q url.Values, title, done s
 		}
 		ctx := warning.WithReceiver(e.Ctx, func(effect string) { out.Effects = append(out.Effects, effect) })
 		return cl.Do(ctx, http.MethodDelete, strings.TrimSuffix(path+"?"+q.Encode(), "?"), NewKey(), nil, nil)
-	}, func(t *tabwriter.Writer, r removal) {
+	}, func(t *aligned.Writer, r removal) {
 		Row(t, title+" "+dry.Outcome(done)+".")
 		for _, effect := range r.Effects {
 			Row(t, Printable(strings.ToUpper(effect[:1])+effect[1:])+".")

@@ -13,7 +13,6 @@ import (
 	"os/exec"
 	"reflect"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/alecthomas/kong"
 	"golang.org/x/term"
@@ -27,6 +26,7 @@ import (
 	"github.com/futago/futago/internal/resource/mergepatch"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -147,7 +147,7 @@ func (d draft) edit(ctx context.Context, e *Env, cl *client.Client) error {
 		}
 		outcome, report = " set."+e.Did(), e.Written.Report
 	}
-	return e.printWritten(struct{}{}, report, func(t *tabwriter.Writer) { Row(t, ObjectTitle(info, d.name)+outcome) })
+	return e.printWritten(struct{}{}, report, func(t *aligned.Writer) { Row(t, ObjectTitle(info, d.name)+outcome) })
 }
 
 // parse returns the JSON of a text's only document, with its secrets.
@@ -197,5 +197,5 @@ func (c *MonitorSwitchCmd) Run(e *Env, k *kong.Context) error {
 			noteReach(e, cl, monitorChange{c.Name, before, after})
 		}
 		return Patch{Path: path, Fields: mergepatch.Object{"disabled": disabled}}.Send(e, cl, m)
-	}, func(t *tabwriter.Writer, _ monitoring.Monitor) { Row(t, "Monitor "+c.Name+" "+verb+"d."+e.Did()) })
+	}, func(t *aligned.Writer, _ monitoring.Monitor) { Row(t, "Monitor "+c.Name+" "+verb+"d."+e.Did()) })
 }

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"text/tabwriter"
 
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // EffectWord ends the sentence about a write. It is empty if the manager did not report the effect.
@@ -39,11 +39,11 @@ func (f DryRunFlag) Request(e *Env) string {
 
 // printWritten is [env.print] for the result of a write. It adds the report's effect and changes to
 // a JSON object, and the diff of a dry run to a table.
-func (e *Env) printWritten(v any, report effect.Report, show func(t *tabwriter.Writer)) error {
+func (e *Env) printWritten(v any, report effect.Report, show func(t *aligned.Writer)) error {
 	if report.Effect != "" && e.Global.Output == "json" {
 		return e.Print(withEffect(v, report), nil)
 	}
-	return e.Print(v, func(t *tabwriter.Writer) {
+	return e.Print(v, func(t *aligned.Writer) {
 		show(t)
 		if report.DryRun {
 			DiffRows(t, report.Changes)
@@ -77,7 +77,7 @@ func withEffect(v any, report effect.Report) any {
 }
 
 // DiffRows lists the fields that differ in objects which stay.
-func DiffRows(t *tabwriter.Writer, changes []effect.Change) {
+func DiffRows(t *aligned.Writer, changes []effect.Change) {
 	text := func(v json.RawMessage) string { return Short(Printable(cmp.Or(string(v), "-"))) }
 	for _, c := range changes {
 		for i := 0; c.Effect == effect.Changed && i < len(c.Fields); i++ {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"text/tabwriter"
 
 	"golang.org/x/term"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type InterruptionsFlag struct {
@@ -61,7 +61,7 @@ func ListInterruptions(e *Env, leaving *MemberFlags) error {
 	return Call(e, func(cl *client.Client, runs *[]string) (err error) {
 		*runs, err = interruptions(e, cl, leaving)
 		return err
-	}, func(t *tabwriter.Writer, runs []string) {
+	}, func(t *aligned.Writer, runs []string) {
 		if len(runs) == 0 {
 			Row(t, "No run would be interrupted.")
 		}

@@ -1,12 +1,11 @@
 package cli
 
 import (
-	"text/tabwriter"
-
 	"github.com/futago/futago/internal/site/display"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
-func PrintLink(t *tabwriter.Writer, l display.Link) {
+func PrintLink(t *aligned.Writer, l display.Link) {
 	for _, address := range l.URLs {
 		Row(t, address)
 	}

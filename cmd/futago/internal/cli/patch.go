@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -9,20 +8,16 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/client"
-	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/mergepatch"
 )
-
-// maxWriteBacks bounds the attempts to change an object at a manager that has no PATCH.
-const maxWriteBacks = 50
 
 // Patch changes some fields of one object.
 type Patch struct {
 	Path   string
 	Fields mergepatch.Object
 	DryRun bool
-	// Blank is the object to start from if there is none. Without it, the object must exist.
-	Blank mergepatch.Object
+	// Create starts from an empty object if there is none. Without it, the object must exist.
+	Create bool
 }
 
 // Put adds a field to a patch if its flag was given.
@@ -54,47 +49,10 @@ func (p Patch) Send(e *Env, cl *client.Client, out any) error {
 	if p.DryRun {
 		q.Set("dry_run", "true")
 	}
-	if p.Blank != nil {
+	if p.Create {
 		q.Set("create", "true")
 	}
-	err := cl.Do(e.Ctx, http.MethodPatch, strings.TrimSuffix(p.Path+"?"+q.Encode(), "?"), NewKey(), p.Fields, out)
-	if err == nil || e.Written.Status != http.StatusMethodNotAllowed {
-		return err
-	}
-	for range maxWriteBacks {
-		e.Written.Status = 0
-		err = p.writeBack(e, cl, out)
-		if e.Written.Status != http.StatusPreconditionFailed {
-			break
-		}
-	}
-	return err
-}
-
-// writeBack merges the patch here, for a manager before 0.6.0. It fails if the object changes meanwhile.
-func (p Patch) writeBack(e *Env, cl *client.Client, out any) error {
-	ctx := client.WithRevision(e.Ctx)
-	var stored json.RawMessage
-	err := cl.Get(ctx, p.Path, url.Values{"consistency": {"strong"}}, &stored)
-	if p.Blank != nil && futago.CodeOf(err) == futago.CodeNotFound {
-		ctx = client.WithAbsence(ctx)
-		stored, err = json.Marshal(p.Blank)
-	}
-	if err != nil {
-		return err
-	}
-	object, err := mergepatch.Decode(stored)
-	if err != nil {
-		return err
-	}
-	sent, _ := json.Marshal(p.Fields) // it was sent before
-	fields, err := mergepatch.Decode(sent)
-	if err != nil {
-		return err
-	}
-	object = mergepatch.Apply(object, fields)
-	mergepatch.ChangeMembers(object)
-	return cl.Do(ctx, http.MethodPut, p.Path+DryRunQuery(p.DryRun), NewKey(), object, out)
+	return cl.Do(e.Ctx, http.MethodPatch, strings.TrimSuffix(p.Path+"?"+q.Encode(), "?"), NewKey(), p.Fields, out)
 }
 
 // Given leaves out the empty value by which a list is emptied.

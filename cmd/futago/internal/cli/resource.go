@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert/eventrule"
@@ -20,6 +19,7 @@ import (
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/reference"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/lazy"
 )
 
@@ -69,7 +69,7 @@ func (*KindListCmd[T]) Run(e *Env) error {
 			notes, err = discardNotes(e, c, rules)
 		}
 		return err
-	}, func(t *tabwriter.Writer, list []T) {
+	}, func(t *aligned.Writer, list []T) {
 		if len(list) == 0 {
 			Row(t, fmt.Sprintf("There are no %s. Create one with futago %s set.", k.Plural, reference.Topic(k.Info)))
 			return
@@ -99,7 +99,7 @@ type KindShowCmd[T any] struct {
 func (c *KindShowCmd[T]) Run(e *Env) error {
 	return Call(e, func(cl *client.Client, out *T) error {
 		return cl.Get(e.Ctx, ObjectPath(kinds.Of[T]().Info, c.Name), nil, out)
-	}, func(t *tabwriter.Writer, v T) {
+	}, func(t *aligned.Writer, v T) {
 		_ = yamljson.Write(t, []T{v}) // Flush reports write errors
 	})
 }
@@ -182,7 +182,7 @@ func (c *KindSetCmd[T]) Run(e *Env) error {
 			outcome = " would be " + set[i].Effect + "."
 			report.Changes = e.Written.ChangesOf(effect.Object{Kind: k.Plural, Name: set[i].Name})
 		}
-		err = e.printWritten(set[i].Value, report, func(t *tabwriter.Writer) { Row(t, ObjectTitle(k, set[i].Name)+outcome) })
+		err = e.printWritten(set[i].Value, report, func(t *aligned.Writer) { Row(t, ObjectTitle(k, set[i].Name)+outcome) })
 	}
 	return err
 }

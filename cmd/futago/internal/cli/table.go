@@ -4,20 +4,20 @@ import (
 	"io"
 	"os"
 	"strings"
-	"text/tabwriter"
 
 	"golang.org/x/term"
-	"golang.org/x/text/width"
+
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // table prints aligned columns. Only a terminal gets lines that are cut.
-func (e *Env) table(show func(t *tabwriter.Writer)) error {
+func (e *Env) table(show func(t *aligned.Writer)) error {
 	var text strings.Builder
 	out, columns := e.Out, TerminalWidth(e.Out)
 	if e.Fit && columns > 0 {
 		out = &text
 	}
-	t := tabwriter.NewWriter(out, 0, 8, 2, ' ', 0)
+	t := aligned.NewWriter(out)
 	show(t)
 	err := t.Flush()
 	for line := range strings.Lines(text.String()) {
@@ -47,10 +47,7 @@ func fitted(line string, columns int) string {
 		if used < columns {
 			cut = i
 		}
-		used++
-		if kind := width.LookupRune(r).Kind(); kind == width.EastAsianWide || kind == width.EastAsianFullwidth {
-			used++
-		}
+		used += aligned.Cells(r)
 	}
 	if used <= columns {
 		return line

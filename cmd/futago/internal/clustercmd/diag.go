@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/url"
 	"os"
-	"text/tabwriter"
 	"time"
 
 	"github.com/pelletier/go-toml/v2"
@@ -21,6 +20,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/host/processlog"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type DiagCmd struct {
@@ -93,7 +93,7 @@ func diaryAlone(e *cli.Env, since time.Time) (processlog.Report, error) {
 
 func showTimeline(e *cli.Env, r processlog.Report) error {
 	if e.Global.Output == "json" {
-		return e.Print(r, func(*tabwriter.Writer) {})
+		return e.Print(r, func(*aligned.Writer) {})
 	}
 	return r.WriteTimeline(e.Out, time.Local)
 }

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -15,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/recovery/drill"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type DrillCmd struct {
@@ -64,7 +64,7 @@ func (c *DrillCmd) Run(e *cli.Env) error {
 	if c.Back && r.Back == nil {
 		fmt.Fprintf(e.Err, "Not switching back, because the drill failed: manager %s leads.\n", r.Switch.To)
 	}
-	if err := e.Print(r, func(t *tabwriter.Writer) { showDrill(t, r, c.Verbose, len(e.Global.API) == 0) }); err != nil || r.Pass() {
+	if err := e.Print(r, func(t *aligned.Writer) { showDrill(t, r, c.Verbose, len(e.Global.API) == 0) }); err != nil || r.Pass() {
 		return err
 	}
 	return drillFailure(r)
@@ -146,7 +146,7 @@ func awaitToken(e *cli.Env, cfg client.Config, address string) {
 	}
 }
 
-func showDrill(t *tabwriter.Writer, r drill.Report, verbose, onManager bool) {
+func showDrill(t *aligned.Writer, r drill.Report, verbose, onManager bool) {
 	fmt.Fprintf(t, "%s\n\n", cli.DescribeSwitch(r.Switch, verbose))
 	cli.Row(t, "MEASURED FROM HERE", "LONGEST PAUSE", "TARGET", "")
 	showPauses(t, r.Measures, r.Drill.Promise, r.Unavailable)
@@ -166,7 +166,7 @@ func showDrill(t *tabwriter.Writer, r drill.Report, verbose, onManager bool) {
 	fmt.Fprintf(t, "\n%s\n", verdict(r.Pass()))
 }
 
-func showPauses(t *tabwriter.Writer, list []drill.Measure, promise futago.Duration, unavailable []string) {
+func showPauses(t *aligned.Writer, list []drill.Measure, promise futago.Duration, unavailable []string) {
 	for _, m := range list {
 		pause, target, result := m.Pause.D().Round(time.Millisecond).String(), "none", "not judged"
 		if promise > 0 {

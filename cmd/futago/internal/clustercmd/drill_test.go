@@ -4,11 +4,11 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/recovery/drill"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 func TestFailedDrillNamesItsCause(t *testing.T) {
@@ -27,7 +27,7 @@ func TestFailedDrillNamesItsCause(t *testing.T) {
 		r.Drill.Leader, r.Drill.Promise, r.Switch.To = "a", 2*second, "b"
 		c.fault(&r)
 		var out strings.Builder
-		showDrill(tabwriter.NewWriter(&out, 0, 0, 2, ' ', 0), r, false, false)
+		showDrill(aligned.NewWriter(&out), r, false, false)
 		if !regexp.MustCompile(c.row).MatchString(out.String()) || !strings.HasSuffix(out.String(), "\nFAIL\n") {
 			t.Errorf("want %q and a final FAIL:\n%s", c.row, &out)
 		}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -13,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // fenceDrill has the leader power the standby's host off and on, and waits until that has rejoined.
@@ -45,7 +45,7 @@ func (c *DrillCmd) fenceDrill(e *cli.Env) error {
 	if err := awaitFenceDrill(e, cl, &st, target, &r); err != nil {
 		r.Problem = err.Error()
 	}
-	err = e.Print(r, func(t *tabwriter.Writer) {
+	err = e.Print(r, func(t *aligned.Writer) {
 		for _, step := range r.Steps {
 			cli.Row(t, cli.Printable(step))
 		}

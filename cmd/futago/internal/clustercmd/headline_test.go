@@ -3,10 +3,10 @@ package clustercmd
 import (
 	"strings"
 	"testing"
-	"text/tabwriter"
 
 	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 func TestHeadlineQualifiesFull(t *testing.T) {
@@ -22,7 +22,7 @@ func TestHeadlineQualifiesFull(t *testing.T) {
 	} {
 		var out strings.Builder
 		st.Redundancy = futago.RedundancyFull
-		new(StatusCmd).show(tabwriter.NewWriter(&out, 0, 0, 2, ' ', 0), st)
+		new(StatusCmd).show(aligned.NewWriter(&out), st)
 		if headline, _, _ := strings.Cut(out.String(), "\n"); !strings.Contains(headline, want) {
 			t.Errorf("%q lacks %q", headline, want)
 		}

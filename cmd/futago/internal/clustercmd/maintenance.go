@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type MaintenanceCmd struct {
@@ -43,7 +43,7 @@ func (*maintenanceShowCmd) Run(e *cli.Env) error {
 		nodes, err := nodesInMaintenance(e, c, st.Now)
 		*out = append(*out, nodes...)
 		return err
-	}, func(t *tabwriter.Writer, list []futago.Maintenance) {
+	}, func(t *aligned.Writer, list []futago.Maintenance) {
 		for _, m := range list {
 			cli.Row(t, cli.Printable(m.String()))
 		}
@@ -59,7 +59,7 @@ type maintenanceOnCmd struct {
 	cli.MemberFlags
 	cli.InterruptionsFlag
 	For    time.Duration `help:"When maintenance ends automatically." default:"2h"`
-	Reason string        `name:"comment" short:"m" aliases:"reason" help:"Reason to show in the status."`
+	Reason string        `name:"comment" short:"m" field:"reason" help:"Reason to show in the status."`
 	Force  bool          `help:"Proceed even if the service would stop without that manager."`
 
 	LeaveGroups bool `help:"Succeed even if failover groups cannot move to the other host."`
@@ -94,7 +94,7 @@ func (c *maintenanceOnCmd) Run(e *cli.Env) error {
 		st, err := cl.Status(e.Ctx)
 		leader = st.Leader
 		return err
-	}, func(t *tabwriter.Writer, m groupdef.MaintenanceStatus) {
+	}, func(t *aligned.Writer, m groupdef.MaintenanceStatus) {
 		cli.Row(t, cli.Printable(m.String()))
 		if leader == m.Member {
 			cli.Row(t, "It still leads, because the other manager cannot: see futago status.")
@@ -129,7 +129,7 @@ func (c *maintenanceOffCmd) Run(e *cli.Env) error {
 			return err
 		}
 		return cl.Do(e.Ctx, http.MethodDelete, maintenancePath+url.PathEscape(string(id)), cli.NewKey(), nil, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) {
+	}, func(t *aligned.Writer, _ struct{}) {
 		kind := "manager "
 		if c.Node != "" {
 			kind = "node "

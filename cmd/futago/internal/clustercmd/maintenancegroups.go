@@ -27,7 +27,7 @@ type evacuation struct {
 	alone bool
 	// ran names the groups that have been seen on the host.
 	ran map[string]bool
-	// served means that the managers judge the evacuation, which those before 0.8.0 do not.
+	// served means that the maintenance has begun, so that the managers judge the evacuation.
 	served bool
 
 	latest groupdef.Evacuation
@@ -71,7 +71,7 @@ func (v *evacuation) ask(e *cli.Env, cl *client.Client) (groupdef.Evacuation, er
 	if v.served {
 		var status groupdef.MaintenanceStatus
 		err := cl.Get(e.Ctx, maintenancePath+url.PathEscape(string(v.host)), nil, &status)
-		if err == nil && status.Evacuation != nil { // the manager that answers may be older than the leader
+		if err == nil && status.Evacuation != nil {
 			return *status.Evacuation, nil
 		}
 	}

@@ -3,12 +3,12 @@ package clustercmd
 import (
 	"fmt"
 	"net/http"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // SafeguardCmds release what the managers hold back after a clock jump or repeated crashes.
@@ -35,7 +35,7 @@ func (c *confirmClockCmd) Run(e *cli.Env) error {
 	}
 	return cli.Call(e, func(cl *client.Client, out *reply) error {
 		return cl.Do(e.Ctx, http.MethodPost, "/api/v1/clock/confirm", cli.NewKey(), map[string]string{"member": c.Member}, out)
-	}, func(t *tabwriter.Writer, r reply) {
+	}, func(t *aligned.Writer, r reply) {
 		cli.Row(t, "The log's time is now "+r.Time.UTC().Format(time.DateTime)+" UTC.")
 	})
 }
@@ -52,7 +52,7 @@ func (*endSafeModeCmd) Run(e *cli.Env) error {
 	}
 	return cli.Call(e, func(cl *client.Client, out *reply) error {
 		return cl.Do(e.Ctx, http.MethodPost, "/api/v1/safe-mode/end", cli.NewKey(), nil, out)
-	}, func(t *tabwriter.Writer, r reply) {
+	}, func(t *aligned.Writer, r reply) {
 		if len(r.Resumed) == 0 {
 			cli.Row(t, "Nothing was suspended.")
 		}

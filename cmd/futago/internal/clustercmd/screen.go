@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -14,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/failover/selfcheck"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // survives says what each redundancy word means.
@@ -119,7 +119,7 @@ func inTransition(g futago.GroupPlace) bool {
 
 // show writes the screen that an operator looks at first: how redundant the
 // cluster is, what is wrong and what to do, who leads and why, and each host.
-func (c *StatusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
+func (c *StatusCmd) show(t *aligned.Writer, s futago.ClusterStatus) {
 	meaning := headline(&s)
 	if s.Redundancy == futago.RedundancyFull && len(s.UntestedFenceDevices) > 0 {
 		meaning += ", if the UNTESTED fence devices work"
@@ -306,7 +306,7 @@ func (c *StatusCmd) databases(e futago.Equality) string {
 	return fmt.Sprintf("%s at entry %d", e.State, e.Index)
 }
 
-func showMember(t *tabwriter.Writer, s futago.ClusterStatus, m futago.MemberStatus) {
+func showMember(t *aligned.Writer, s futago.ClusterStatus, m futago.MemberStatus) {
 	if !m.Reachable {
 		role := "no answer"
 		if _, planned := s.InMaintenance(m.Member); planned {
@@ -339,7 +339,7 @@ func checks(list []futago.CheckStatus) string {
 }
 
 // showReceivers writes a line for each kind of receiver, the managers side by side.
-func showReceivers(t *tabwriter.Writer, s futago.ClusterStatus) {
+func showReceivers(t *aligned.Writer, s futago.ClusterStatus) {
 	cli.Row(t, "RECEIVER", "MANAGER", "ADDRESS", "RECEIVED", "DROPPED", "REFUSED", "UNPARSED")
 	for _, m := range s.Members {
 		for _, r := range m.Local.Receivers {
@@ -349,7 +349,7 @@ func showReceivers(t *tabwriter.Writer, s futago.ClusterStatus) {
 }
 
 // showHost writes what a controller knows of its host.
-func showHost(t *tabwriter.Writer, a controllerlink.Answer) {
+func showHost(t *aligned.Writer, a controllerlink.Answer) {
 	p := a.Host.Process
 	fmt.Fprintf(t, "Manager process: %s since %s", p.State, p.StartedAt.Local().Format(time.DateTime))
 	if p.LastExit != "" {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -17,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type StatusCmd struct {
@@ -96,7 +96,7 @@ func (*StatusCmd) hostAlone(e *cli.Env, err error) error {
 	if cerr != nil {
 		return err
 	}
-	perr := e.Print(a, func(t *tabwriter.Writer) { showHost(t, a) })
+	perr := e.Print(a, func(t *aligned.Writer) { showHost(t, a) })
 	if p := a.Host.Process; p.Restarts == 0 && p.LastExit == "" && (p.State == "" || p.State == futago.ProcessRunning) && time.Since(a.Host.StartedAt) < 30*time.Second {
 		return errors.Join(perr, futago.Errorf(futago.CodeUnavailable, "the manager on this host is starting").WithAction("try again in a few seconds"))
 	}
@@ -122,7 +122,7 @@ func (c *StatusCmd) thirdVote(v futago.ThirdVoteStatus) string {
 	if v.Address != "" {
 		s += " at " + v.Address
 	}
-	good, bad := ": answers", ": NO ANSWER, "+cli.VoteProblem(v)
+	good, bad := ": answers", ": NO ANSWER, "+v.Problem
 	if v.Kind == rule.Kind { // its problem is a finding
 		good, bad = ": ready", ": NOT READY"
 	}
@@ -158,7 +158,7 @@ func (s *SwitchCmd) Run(e *cli.Env) error {
 			warnOfSkew(e, &st)
 		}
 		return c.Do(e.Ctx, http.MethodPost, "/api/v1/switch", cli.NewKey(), nil, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) {
+	}, func(t *aligned.Writer, _ struct{}) {
 		cli.Row(t, "Leadership was transferred; see futago status.")
 	})
 }

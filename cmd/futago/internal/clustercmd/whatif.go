@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type WhatIfCmd struct{}
@@ -28,10 +28,10 @@ func (*WhatIfCmd) Run(e *cli.Env) error {
 			st, _ = c.Status(e.Ctx) // without it, the warning only lacks its reasons
 		}
 		return err
-	}, func(t *tabwriter.Writer, f futago.Forecast) { showForecast(t, f, st.Findings) })
+	}, func(t *aligned.Writer, f futago.Forecast) { showForecast(t, f, st.Findings) })
 }
 
-func showForecast(t *tabwriter.Writer, f futago.Forecast, findings []string) {
+func showForecast(t *aligned.Writer, f futago.Forecast, findings []string) {
 	fmt.Fprintf(t, "%s  cluster %s, as manager %s sees it at %s\n", f.Redundancy, f.ClusterName, f.ReportedBy, f.Now.Format(time.RFC3339))
 	if f.Redundancy == futago.RedundancySurvivesOne {
 		fmt.Fprintln(t, "A part needs attention, so a failover may not go as shown.")
@@ -66,7 +66,7 @@ func showForecast(t *tabwriter.Writer, f futago.Forecast, findings []string) {
 }
 
 // showFates tells which failover groups each fault moves or stops.
-func showFates(t *tabwriter.Writer, f *futago.Forecast) {
+func showFates(t *aligned.Writer, f *futago.Forecast) {
 	if len(f.Nodes) == 0 && !slices.ContainsFunc(f.Outcomes, func(o futago.Outcome) bool { return len(o.Groups) > 0 }) {
 		return
 	}
@@ -81,7 +81,7 @@ func showFates(t *tabwriter.Writer, f *futago.Forecast) {
 }
 
 // showFatesAfter prints one row for the groups that fare alike after a fault.
-func showFatesAfter(t *tabwriter.Writer, fault string, fates []futago.GroupFate) {
+func showFatesAfter(t *aligned.Writer, fault string, fates []futago.GroupFate) {
 	for i, f := range fates {
 		same := func(g futago.GroupFate) bool { return g.String() == f.String() }
 		if slices.ContainsFunc(fates[:i], same) {

@@ -1,12 +1,12 @@
 package clustercmd
 
 import (
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type WhyCmd struct {
@@ -34,7 +34,7 @@ func (c *WhyCmd) Run(e *cli.Env) error {
 		s, err := cl.Switch(e.Ctx, c.Term)
 		*out = []futago.Switch{s}
 		return err
-	}, func(t *tabwriter.Writer, list []futago.Switch) {
+	}, func(t *aligned.Writer, list []futago.Switch) {
 		if len(list) == 0 {
 			cli.Row(t, "No change of leader is recorded yet.")
 			return

@@ -4,7 +4,6 @@ import (
 	"encoding/csv"
 	"fmt"
 	"slices"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/alert/eventnote"
@@ -12,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/event/trapview"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // export writes every event of a search, oldest first. It ends with the newest at its start.
@@ -65,7 +65,7 @@ func (c *EventsCmd) writePage(e *cli.Env, cl *client.Client, events []futago.Eve
 	if c.CSV {
 		return writeEventsCSV(e, events, notes, isFirst)
 	}
-	t := tabwriter.NewWriter(e.Out, 0, 8, 2, ' ', 0)
+	t := aligned.NewWriter(e.Out)
 	if isFirst {
 		eventHeader(t)
 	}

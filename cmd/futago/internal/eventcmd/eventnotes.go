@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -14,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/event/trapview"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 const eventNotesPath = "/api/v1/event-notes"
@@ -54,7 +54,7 @@ func (c *EventCmd) note(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, ids *[]uint64) error {
 		*ids = append([]uint64{c.ID}, c.More...)
 		return c.send(e, cl, *ids)
-	}, func(t *tabwriter.Writer, ids []uint64) { cli.Row(t, fmt.Sprint("Events updated: ", len(ids))) })
+	}, func(t *aligned.Writer, ids []uint64) { cli.Row(t, fmt.Sprint("Events updated: ", len(ids))) })
 }
 
 func eventIDs(events []futago.Event) (ids []uint64) {
@@ -123,7 +123,7 @@ func (c *EventCmd) fetch(e *cli.Env, cl *client.Client, out *notedEvent) error {
 	return err
 }
 
-func noteRows(t *tabwriter.Writer, n eventnote.View) {
+func noteRows(t *aligned.Writer, n eventnote.View) {
 	if n.Named != "" {
 		cli.Row(t, "With names", cli.Printable(n.Named))
 	}

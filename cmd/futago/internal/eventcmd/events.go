@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -18,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type EventsCmd struct {
@@ -105,7 +105,7 @@ func (c *EventsCmd) Run(e *cli.Env) error {
 			explainMisses(e, cl, q, len(out.Events) == 0 && out.Complete)
 		}
 		return err
-	}, func(t *tabwriter.Writer, p futago.EventPage) {
+	}, func(t *aligned.Writer, p futago.EventPage) {
 		eventHeader(t)
 		for _, ev := range p.Events {
 			eventRow(t, ev)
@@ -119,7 +119,7 @@ func (c *EventsCmd) Run(e *cli.Env) error {
 	})
 }
 
-func eventHeader(t *tabwriter.Writer) {
+func eventHeader(t *aligned.Writer) {
 	cli.Row(t, "ID", cli.Zoned("TIME"), "SEVERITY", "KIND", "SOURCE", "NODE", "SEEN BY", "COUNT", "MESSAGE")
 }
 
@@ -133,7 +133,7 @@ func explainMisses(e *cli.Env, cl *client.Client, q futago.EventQuery, empty boo
 	}
 }
 
-func eventRow(t *tabwriter.Writer, ev futago.Event) {
+func eventRow(t *aligned.Writer, ev futago.Event) {
 	host := "-" // an event of Futago itself comes from no address
 	if ev.Trap.Source.IsValid() {
 		host = ev.Trap.Source.Addr().String()
@@ -196,7 +196,7 @@ func (c *EventsCmd) follow(e *cli.Env, q futago.EventQuery) error {
 	if len(p.Events) > 0 {
 		q.After = p.Events[0].ID
 	}
-	t := tabwriter.NewWriter(e.Out, 0, 8, 2, ' ', 0)
+	t := aligned.NewWriter(e.Out)
 	return cl.Follow(e.Ctx, q, func(ev futago.Event) error {
 		if e.Global.Output == "json" {
 			return cli.PrintRecord(e, ev)
@@ -220,7 +220,7 @@ func (c *EventCmd) Run(e *cli.Env) error {
 	if c.given() || len(c.More) > 0 {
 		return c.note(e)
 	}
-	return cli.Call(e, func(cl *client.Client, out *notedEvent) error { return c.fetch(e, cl, out) }, func(t *tabwriter.Writer, noted notedEvent) {
+	return cli.Call(e, func(cl *client.Client, out *notedEvent) error { return c.fetch(e, cl, out) }, func(t *aligned.Writer, noted notedEvent) {
 		ev := noted.Event
 		cli.Row(t, "Event", ev.ID)
 		cli.Row(t, "Message", cli.Printable(trapview.Marked(&ev.Trap)))

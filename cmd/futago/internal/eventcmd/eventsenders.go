@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"net/url"
 	"strconv"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/event/volume"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type EventSendersCmd struct {
@@ -21,7 +21,7 @@ type EventSendersCmd struct {
 func (c *EventSendersCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *volume.LargestSenders) error {
 		return cl.Get(e.Ctx, volume.Path, url.Values{"limit": {strconv.Itoa(c.Limit)}}, out)
-	}, func(t *tabwriter.Writer, largest volume.LargestSenders) {
+	}, func(t *aligned.Writer, largest volume.LargestSenders) {
 		cli.Row(t, "PERIOD", "EVENTS", "SHARE", "ADDRESS", "HOST", "NODE")
 		senderRows(t, "hour", largest.Hour)
 		senderRows(t, "day", largest.Day)
@@ -31,7 +31,7 @@ func (c *EventSendersCmd) Run(e *cli.Env) error {
 	})
 }
 
-func senderRows(t *tabwriter.Writer, period string, p volume.SenderPeriod) {
+func senderRows(t *aligned.Writer, period string, p volume.SenderPeriod) {
 	for _, s := range p.Senders {
 		cli.Row(t, period, s.Events, fmt.Sprint(p.Percent(s), "%"), cmp.Or(s.Address, "-"), cmp.Or(cli.Printable(s.Host), "-"), nodesOf(futago.Event{Facilities: s.Nodes}))
 	}

@@ -4,13 +4,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/configdir"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -18,21 +18,21 @@ const settingsPath = "/api/v1/settings/intake"
 
 type SettingsCmd struct {
 	Show settingsShowCmd  `cmd:"" default:"1" help:"Show the settings of trap intake."`
-	Set  settingsApplyCmd `cmd:"" aliases:"apply" help:"Replace the settings with a JSON or YAML document (a file, or - for standard input)."`
+	Set  settingsApplyCmd `cmd:"" help:"Replace the settings with a JSON or YAML document (a file, or - for standard input)."`
 }
 
 type settingsShowCmd struct{}
 
 // Help shows how to change settings.
 func (*settingsShowCmd) Help() string {
-	return cli.Examples("futago settings show -o json > intake.json", "editor intake.json", "futago settings apply intake.json")
+	return cli.Examples("futago settings show -o json > intake.json", "editor intake.json", "futago settings set intake.json")
 }
 
 // Run shows the settings.
 func (*settingsShowCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(c *client.Client, out *futago.IntakeSettings) error {
 		return c.Get(e.Ctx, settingsPath, nil, out)
-	}, func(t *tabwriter.Writer, s futago.IntakeSettings) {
+	}, func(t *aligned.Writer, s futago.IntakeSettings) {
 		cli.Row(t, "Revision", s.Revision)
 		cli.Row(t, "KIND", "MODE", "WINDOW", "PAIR WITHIN", "FOLD")
 		for _, k := range []futago.Kind{futago.KindSyslog, futago.KindSNMPTrap, futago.KindCustomTrap} {
@@ -83,7 +83,7 @@ func (c *settingsApplyCmd) Run(e *cli.Env) error {
 			return err
 		}
 		return cl.Do(ctx, http.MethodPut, settingsPath+c.Request(e), cli.NewKey(), body, out)
-	}, func(t *tabwriter.Writer, s futago.IntakeSettings) {
+	}, func(t *aligned.Writer, s futago.IntakeSettings) {
 		cli.Row(t, "Settings "+c.Outcome("replaced")+"; revision", fmt.Sprint(s.Revision, e.Did()))
 	})
 }

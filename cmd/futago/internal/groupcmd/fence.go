@@ -7,13 +7,13 @@ import (
 	"net/http"
 	"os"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 const (
@@ -41,7 +41,7 @@ func (*fenceStatusCmd) Help() string { return cli.Examples("futago fence") }
 
 // Run prints the devices, and then what waits for them.
 func (*fenceStatusCmd) Run(e *cli.Env) error {
-	return cli.Call(e, func(cl *client.Client, out *FenceReply) error { return cl.Get(e.Ctx, FencePath, nil, out) }, func(t *tabwriter.Writer, r FenceReply) {
+	return cli.Call(e, func(cl *client.Client, out *FenceReply) error { return cl.Get(e.Ctx, FencePath, nil, out) }, func(t *aligned.Writer, r FenceReply) {
 		var notes []string
 		cli.Row(t, "HOST", "DEVICE", "STATE", "POWER", "CHECKED", "DRILLED", "PROBLEM")
 		for _, h := range r.Hosts {
@@ -91,7 +91,7 @@ func (c *fenceConfirmCmd) Run(e *cli.Env) error {
 	}
 	return cli.Call(e, func(cl *client.Client, _ *struct{}) error {
 		return cl.Do(e.Ctx, http.MethodPost, FencePath+"/confirm", cli.NewKey(), map[string]string{"host": c.Host}, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) {
+	}, func(t *aligned.Writer, _ struct{}) {
 		cli.Row(t, "Host "+c.Host+" counts as fenced; see futago status. You may power it on again.")
 		if futago.MemberID(c.Host).Valid() {
 			cli.Row(t, "If you have run futago recover --lost, first make sure that it can reach this host.")

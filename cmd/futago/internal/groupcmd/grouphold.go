@@ -2,7 +2,6 @@ package groupcmd
 
 import (
 	"fmt"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -10,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type groupsHoldCmd struct{ groupArg }
@@ -54,7 +54,7 @@ func (c *groupArg) confirm(e *cli.Env, w futago.GroupWord, outcome string, done 
 			}
 		}
 		return err
-	}, func(t *tabwriter.Writer, _ futago.GroupStatus) { cli.Row(t, "Group "+c.Name+" "+outcome+".") })
+	}, func(t *aligned.Writer, _ futago.GroupStatus) { cli.Row(t, "Group "+c.Name+" "+outcome+".") })
 }
 
 // warnOfLostDefinition says what a release does to a group whose definition the log has lost.

@@ -3,7 +3,6 @@ package groupcmd
 import (
 	"fmt"
 	"os"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -13,10 +12,11 @@ import (
 	"github.com/futago/futago/internal/failover/drbd"
 	"github.com/futago/futago/internal/failover/mirror"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // showMirror prints both copies of a group's mirror.
-func showMirror(t *tabwriter.Writer, g *futago.GroupStatus) {
+func showMirror(t *aligned.Writer, g *futago.GroupStatus) {
 	for _, c := range mirror.Copies(g) {
 		state := c.State
 		if c.DRBD != "" {
@@ -55,7 +55,7 @@ func (c *groupsAcceptLossCmd) Run(e *cli.Env) error {
 			return futago.Errorf(futago.CodeInvalid, "nothing was changed").WithAction("to accept this loss, add --yes")
 		}
 		return c.accept(e, cl, g, keep)
-	}, func(t *tabwriter.Writer, _ futago.GroupStatus) {
+	}, func(t *aligned.Writer, _ futago.GroupStatus) {
 		cli.Row(t, fmt.Sprintf("The copy on host %s is now the current one. See futago groups show %s.", keep, c.Name))
 	})
 }

@@ -9,7 +9,6 @@ import (
 	"reflect"
 	"slices"
 	"sync"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/agent"
@@ -22,6 +21,7 @@ import (
 	"github.com/futago/futago/internal/failover/reset"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // groupsConfig returns the settings of this host's groups, whichever file has them.
@@ -132,7 +132,7 @@ func (c *groupsEnableCmd) Run(e *cli.Env) error {
 		return err
 	}
 	defer hostconfig.NoteFirewall(e, hostconfig.PairPorts(&next))
-	return e.Print(result, func(t *tabwriter.Writer) {
+	return e.Print(result, func(t *aligned.Writer) {
 		cli.Row(t, fmt.Sprintf("Node %s accepts the groups of its pair.%s", result.Node, cli.EffectWord(result.Effect)))
 	})
 }
@@ -181,7 +181,7 @@ func (c *groupsDisableCmd) Run(e *cli.Env) error {
 			fmt.Fprintln(e.Err, "This takes effect when you stop futago groups serve.")
 		}
 	}
-	return e.Print(result, func(t *tabwriter.Writer) {
+	return e.Print(result, func(t *aligned.Writer) {
 		cli.Row(t, "This host accepts no groups of a pair."+cli.EffectWord(result.Effect))
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -13,6 +12,7 @@ import (
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type groupsPauseCmd struct {
@@ -35,7 +35,7 @@ func (c *groupsPauseCmd) Run(e *cli.Env, k *kong.Context) error {
 			}
 		}
 		return err
-	}, func(t *tabwriter.Writer, g futago.GroupStatus) {
+	}, func(t *aligned.Writer, g futago.GroupStatus) {
 		cli.Row(t, fmt.Sprintf("Paused monitors of group %s: %s.", c.Name, cmp.Or(strings.Join(g.State.Paused, ", "), "none")))
 	})
 }

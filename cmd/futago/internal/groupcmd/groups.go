@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -19,6 +18,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type GroupsCmd struct {
@@ -70,7 +70,7 @@ func (*groupsListCmd) Run(e *cli.Env) error {
 			return err
 		}
 		return c.Get(e.Ctx, client.GroupHostsPath, nil, &out.Hosts)
-	}, func(t *tabwriter.Writer, l groupsListed) {
+	}, func(t *aligned.Writer, l groupsListed) {
 		cli.Row(t, "GROUP", "STATE", "HOST", cli.Zoned("SINCE"), "WHY")
 		for i := range l.Groups {
 			g := &l.Groups[i]
@@ -129,7 +129,7 @@ func (c *groupsShowCmd) Run(e *cli.Env) error {
 	}, showGroup)
 }
 
-func showGroup(t *tabwriter.Writer, g futago.GroupStatus) {
+func showGroup(t *aligned.Writer, g futago.GroupStatus) {
 	s := &g.State
 	cli.Row(t, "Group", strings.TrimSpace(g.Name+"  "+cli.Printable(g.Description)))
 	if g.Pair != "" {
@@ -253,7 +253,7 @@ func (c *groupArg) operate(e *cli.Env, w futago.GroupWord, wait bool) error {
 	if wait {
 		return c.follow(e, cl, before.State, w)
 	}
-	return e.Print(struct{}{}, func(t *tabwriter.Writer) {
+	return e.Print(struct{}{}, func(t *aligned.Writer) {
 		if w.Verb == "clear" {
 			cli.Row(t, "The failures of group "+c.Name+" are cleared.")
 			return
@@ -292,7 +292,7 @@ func (c *groupArg) follow(e *cli.Env, cl *client.Client, before futago.GroupStat
 		under := s.To != "" && s.Host != "" || s.Leaving
 		switch {
 		case verb == futago.GroupVerbStop && !s.Wanted && s.Host == "":
-			return e.Print(g, func(t *tabwriter.Writer) { cli.Row(t, fmt.Sprintf("Group %s is stopped.", c.Name)) })
+			return e.Print(g, func(t *aligned.Writer) { cli.Row(t, fmt.Sprintf("Group %s is stopped.", c.Name)) })
 		case under && !fact.Is(g.ProblemFact, groupfact.StopBlocked):
 		case under, verb == futago.GroupVerbMove && s.Grant == before.Grant && s.Host != "", s.Awaits, phase == futago.GroupBroken, time.Since(waiting) > GroupPatience:
 			return futago.Errorf(futago.CodeConflict, "group %s is %s: %s", c.Name, phase, cmp.Or(g.Problem, s.Why)).WithAction("see futago groups show %s", c.Name)
@@ -309,7 +309,7 @@ func (c *groupArg) follow(e *cli.Env, cl *client.Client, before futago.GroupStat
 			} else if len(pending) > 0 {
 				fmt.Fprintf(e.Err, "Warning: these monitors have not passed yet: %s. See futago groups show %s.\n", strings.Join(pending, ", "), c.Name)
 			}
-			return e.Print(g, func(t *tabwriter.Writer) { cli.Row(t, fmt.Sprintf("Group %s runs on host %s.", c.Name, s.Host)) })
+			return e.Print(g, func(t *aligned.Writer) { cli.Row(t, fmt.Sprintf("Group %s runs on host %s.", c.Name, s.Host)) })
 		}
 		select {
 		case <-time.After(GroupLook):
@@ -373,7 +373,7 @@ func (c *groupsSetCmd) Run(e *cli.Env) error {
 			*out = cli.Defined(e, cl, c.DryRunFlag, client.GroupsPath, all[0].Name, len(all))
 		}
 		return err
-	}, func(t *tabwriter.Writer, _ json.RawMessage) {
+	}, func(t *aligned.Writer, _ json.RawMessage) {
 		for _, g := range all {
 			cli.Row(t, fmt.Sprintf("Group %s %s.%s", g.Name, c.Outcome("is set"), cli.EffectWord(e.EffectOn(kinds.Groups.Info, g.Name, len(all)))))
 		}
@@ -405,7 +405,7 @@ func (c *groupsExportCmd) Run(e *cli.Env) error {
 			*out = append(*out, g)
 		}
 		return nil
-	}, func(t *tabwriter.Writer, list []futago.Group) {
+	}, func(t *aligned.Writer, list []futago.Group) {
 		_ = yamljson.Write(t, list) // which reports its errors when it is flushed
 	})
 }
@@ -428,7 +428,7 @@ type hostArg struct {
 func (c *hostArg) say(e *cli.Env, w futago.GroupHostWord, done string) error {
 	return cli.Call(e, func(cl *client.Client, _ *struct{}) error {
 		return cl.Do(e.Ctx, http.MethodPut, client.GroupHostsPath+"/"+url.PathEscape(c.Host), cli.NewKey(), w, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { cli.Row(t, fmt.Sprintf("Host %s %s.", c.Host, done)) })
+	}, func(t *aligned.Writer, _ struct{}) { cli.Row(t, fmt.Sprintf("Host %s %s.", c.Host, done)) })
 }
 
 type groupsAllowCmd struct{ hostArg }
@@ -440,7 +440,7 @@ func (c *groupsAllowCmd) Run(e *cli.Env) error {
 
 type groupsBarCmd struct {
 	hostArg
-	Why string `name:"comment" short:"m" aliases:"why" help:"Reason to show in the status."`
+	Why string `name:"comment" short:"m" field:"why" help:"Reason to show in the status."`
 }
 
 // Run bars the host.

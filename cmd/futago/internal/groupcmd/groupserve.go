@@ -7,7 +7,6 @@ import (
 	"os/exec"
 	"slices"
 	"sync/atomic"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -29,6 +28,7 @@ import (
 	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/internal/host/memlimit"
 	"github.com/futago/futago/internal/host/runstate"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // groupsOnHost are the commands about the groups of this host, which need no manager.
@@ -248,10 +248,10 @@ func (c *groupsHostCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	return e.Print(s, func(t *tabwriter.Writer) { printGroupsHost(t, &s) })
+	return e.Print(s, func(t *aligned.Writer) { printGroupsHost(t, &s) })
 }
 
-func printGroupsHost(t *tabwriter.Writer, s *host.Status) {
+func printGroupsHost(t *aligned.Writer, s *host.Status) {
 	if !s.Running {
 		cli.Row(t, "The service is not running: see systemctl status futago-groups. This is its last state.")
 	}

@@ -3,7 +3,6 @@ package groupcmd
 import (
 	"cmp"
 	"slices"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -12,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type groupsWhyCmd struct {
@@ -40,7 +40,7 @@ func (c *groupsWhyCmd) Run(e *cli.Env) error {
 		steps, err := c.history(e, cl)
 		*out = steps
 		return err
-	}, func(t *tabwriter.Writer, steps []groupStep) {
+	}, func(t *aligned.Writer, steps []groupStep) {
 		if len(steps) == 0 {
 			cli.Row(t, "No history is recorded for group "+c.Name+".")
 		}

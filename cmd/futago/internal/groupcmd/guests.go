@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -19,6 +18,7 @@ import (
 	"github.com/futago/futago/internal/failover/guest/qemu"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/unixscript"
 )
 
@@ -86,7 +86,7 @@ type probeListCmd struct {
 func (c *probeListCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *[]guest.Status) error {
 		return cl.Get(e.Ctx, guest.StatusPath, url.Values{"guest": {c.Guest}}, out)
-	}, func(t *tabwriter.Writer, list []guest.Status) {
+	}, func(t *aligned.Writer, list []guest.Status) {
 		if len(list) == 0 {
 			cli.Row(t, "There are no probes. Create one with futago probe load.")
 			return
@@ -216,7 +216,7 @@ func (c *probeLoadCmd) Run(e *cli.Env) error {
 			return futago.Errorf(futago.CodeUnknown, "probe %s failed to load (%s), and is still defined", p.Name, cli.Printable(out.Error)).Wrap(err)
 		}
 		return futago.Errorf(futago.CodeConflict, "probe %s was not loaded: %s", p.Name, cli.Printable(out.Error))
-	}, func(t *tabwriter.Writer, s guest.ProbeStatus) {
+	}, func(t *aligned.Writer, s guest.ProbeStatus) {
 		switch {
 		case s.State != guest.Loaded:
 			cli.Row(t, fmt.Sprintf("Probe %s is stored, and loads when guest %s answers. See futago probe list %[2]s.", s.Name, c.Guest))
@@ -282,7 +282,7 @@ func (c *probeUnloadCmd) Run(e *cli.Env) error {
 			return cmp.Or[error](err, futago.Errorf(futago.CodeNotFound, "guest %s has no probe %q", c.Guest, c.Name).WithAction("see futago probe list %s", c.Guest))
 		}
 		return cl.Do(e.Ctx, http.MethodDelete, probePath(c.Guest, c.Name), cli.NewKey(), nil, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) {
+	}, func(t *aligned.Writer, _ struct{}) {
 		cli.Row(t, fmt.Sprintf("Probe %s is removed. The host of guest %s unloads it.", c.Name, c.Guest))
 	})
 }

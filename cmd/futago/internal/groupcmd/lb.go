@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -17,10 +16,11 @@ import (
 	"github.com/futago/futago/internal/failover/lb/convert"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/yamljson"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type LBCmd struct {
-	Status lbStatusCmd `cmd:"" default:"withargs" aliases:"list" help:"Show virtual services and their real servers."`
+	Status lbStatusCmd `cmd:"" default:"withargs" help:"Show virtual services and their real servers."`
 	Drain  lbDrainCmd  `cmd:"" help:"Send no new connections to a real server, and wait until its active ones have closed."`
 	Enable lbEnableCmd `cmd:"" help:"End a drain, and wait until the server is healthy."`
 	Check  lbCheckCmd  `cmd:"" help:"Explain why traffic does not flow. Exits with 1 if a step failed."`
@@ -49,7 +49,7 @@ func (c *lbStatusCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *[]lb.Service) error { return virtualServices(e.Ctx, cl, c.Service, out) }, c.print)
 }
 
-func (c *lbStatusCmd) print(t *tabwriter.Writer, list []lb.Service) {
+func (c *lbStatusCmd) print(t *aligned.Writer, list []lb.Service) {
 	if len(list) == 0 {
 		cli.Row(t, "There are no virtual services. See futago help load-balancer.")
 	}
@@ -90,7 +90,7 @@ func serviceTitle(v *lb.Service) string {
 	return title + ", not running"
 }
 
-func (c *lbStatusCmd) printServer(t *tabwriter.Writer, v *lb.Service, s lb.Server) {
+func (c *lbStatusCmd) printServer(t *aligned.Writer, v *lb.Service, s lb.Server) {
 	state, weight, traffic := string(s.State), "-", s.Total
 	if s.Drain != nil {
 		state += " (" + s.Drain.By + ")"
@@ -169,7 +169,7 @@ func (c *lbCheckCmd) Run(e *cli.Env) error {
 		err := cl.Get(e.Ctx, lb.CheckPath, url.Values{"service": {c.Service}}, out)
 		failed = slices.ContainsFunc(*out, func(f lb.Finding) bool { return f.Level == lb.Failed })
 		return err
-	}, func(t *tabwriter.Writer, list []lb.Finding) {
+	}, func(t *aligned.Writer, list []lb.Finding) {
 		if len(list) == 0 {
 			cli.Row(t, "There are no virtual services. See futago help load-balancer.")
 			return

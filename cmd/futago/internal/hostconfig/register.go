@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"os"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/httpapi"
@@ -14,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 )
@@ -43,7 +43,7 @@ func (p *RegisterFlags) Choose(e *cli.Env, text string, cluster func() (string, 
 		if b, err = os.ReadFile(p.PasswordFile); err != nil {
 			return c, "", futago.Errorf(futago.CodeInvalid, "the password file cannot be read").Wrap(err)
 		}
-		if password, err = textfile.Decode(b); err != nil {
+		if password, err = textfile.Secret(b); err != nil {
 			return c, "", err
 		}
 		password, _, _ = strings.Cut(password, "\n")
@@ -98,7 +98,7 @@ func (c *WitnessMoveCmd) Run(e *cli.Env) error {
 			st, err := cl.Status(e.Ctx)
 			name = st.ClusterName
 			return err
-		}, func(*tabwriter.Writer, struct{}) {})
+		}, func(*aligned.Writer, struct{}) {})
 		return name, err
 	})
 	if err != nil {
@@ -111,7 +111,7 @@ func (c *WitnessMoveCmd) Run(e *cli.Env) error {
 		}
 		in := httpapi.RegisterRequest{Register: c.To, Password: password}
 		return cl.Do(e.Ctx, http.MethodPut, "/api/v1/third-vote", cli.NewKey(), in, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) {
+	}, func(t *aligned.Writer, _ struct{}) {
 		if alone {
 			cli.Row(t, "The third vote is set. To add the second manager, run futago token join --member b here, and then futago setup join --token TOKEN on its host.")
 			return

@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -47,7 +47,7 @@ func (c *jobsRunCmd) runDays(e *cli.Env, cl *client.Client) (err error) {
 		}
 		fmt.Fprintf(e.Err, "%s: %s\n", d.Day, cli.Printable(d.Note))
 	}
-	if err := e.Print(started, func(t *tabwriter.Writer) { fmt.Fprintln(t, strings.Join(ids, "\n")) }); err != nil || !c.Wait {
+	if err := e.Print(started, func(t *aligned.Writer) { fmt.Fprintln(t, strings.Join(ids, "\n")) }); err != nil || !c.Wait {
 		return err
 	}
 	return awaitDays(e, cl, ids)

@@ -7,13 +7,13 @@ import (
 	"net/http"
 	"os"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/unixscript"
 )
 
@@ -58,7 +58,7 @@ func (c *jobsAddCmd) Run(e *cli.Env) error {
 			fmt.Fprintf(e.Err, "Warning: %s\n", cli.Printable(w))
 		}
 		return err
-	}, func(t *tabwriter.Writer, added batch.Added) {
+	}, func(t *aligned.Writer, added batch.Added) {
 		cli.Row(t, fmt.Sprintf("Job %s runs on %s.%s", c.Name, cli.Printable(c.On), e.Did()))
 		cli.Row(t, nextStartOfAdded(&add, &added))
 		if len(added.Channels) == 0 {

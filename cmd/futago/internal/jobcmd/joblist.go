@@ -1,13 +1,13 @@
 package jobcmd
 
 import (
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/human"
 )
 
@@ -31,7 +31,7 @@ func (*jobsListCmd) Run(e *cli.Env) error {
 			next, last = nextStarts(e, cl, *out), newestSessions(e, cl, *out)
 		}
 		return err
-	}, func(t *tabwriter.Writer, list []futago.JobUnitHead) {
+	}, func(t *aligned.Writer, list []futago.JobUnitHead) {
 		if len(list) == 0 {
 			cli.Row(t, "There is no job unit. Create one with futago job add, or futago jobs set.")
 			return

@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -17,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type JobsCmd struct {
@@ -98,7 +98,7 @@ func (c *jobsSetCmd) Run(e *cli.Env) error {
 			*out = cli.Defined(e, cl, c.DryRunFlag, client.JobsPath, string(units[0].ID), len(units))
 		}
 		return err
-	}, func(t *tabwriter.Writer, _ json.RawMessage) {
+	}, func(t *aligned.Writer, _ json.RawMessage) {
 		for _, u := range units {
 			did := e.EffectOn(kinds.JobUnits.Info, string(u.ID), len(units))
 			cli.Row(t, fmt.Sprintf("Unit %s %s.%s", u.ID, c.Outcome("set"), cli.EffectWord(did)))
@@ -167,7 +167,7 @@ func (c *jobsPlanCmd) Run(e *cli.Env) error {
 			q.Add("set", name+"="+value)
 		}
 		return cl.Get(e.Ctx, client.JobsPath+"/"+url.PathEscape(string(c.Unit))+"/plan", q, out)
-	}, func(t *tabwriter.Writer, steps []futago.JobStep) {
+	}, func(t *aligned.Writer, steps []futago.JobStep) {
 		cli.Row(t, "TIME", "JOB", "NODES", "WHAT")
 		for _, s := range steps {
 			what := slices.DeleteFunc([]string{string(s.Reason), s.Text, s.Detail}, func(s string) bool { return s == "" })
@@ -228,7 +228,7 @@ func (c *jobsRunCmd) Run(e *cli.Env) error {
 	if err := cli.Order(context.WithoutCancel(e.Ctx), cl, client.SessionsPath, httpapi.NewSession{Unit: c.Unit, Job: c.Job, Variables: c.Set}, &started); err != nil {
 		return err
 	}
-	if err := e.Print(started, func(t *tabwriter.Writer) { cli.Row(t, started.ID) }); err != nil || !c.Wait {
+	if err := e.Print(started, func(t *aligned.Writer) { cli.Row(t, started.ID) }); err != nil || !c.Wait {
 		return err
 	}
 	if c.Follow {
@@ -257,7 +257,7 @@ func (c *jobsQueueCmd) Run(e *cli.Env) error {
 	case c.Name == "":
 		return cli.Call(e, func(cl *client.Client, out *[]futago.JobQueue) error {
 			return cl.Get(e.Ctx, client.JobQueuesPath, nil, out)
-		}, func(t *tabwriter.Writer, list []futago.JobQueue) {
+		}, func(t *aligned.Writer, list []futago.JobQueue) {
 			if len(list) == 0 {
 				cli.Row(t, "There are no queues. Create one with futago jobs queue NAME SLOTS.")
 				return
@@ -274,7 +274,7 @@ func (c *jobsQueueCmd) Run(e *cli.Env) error {
 	default:
 		return cli.Call(e, func(cl *client.Client, out *struct{}) error {
 			return cl.Do(e.Ctx, http.MethodPut, path+c.Request(e), cli.NewKey(), httpapi.QueuePlaces{Places: *c.Places}, out)
-		}, func(t *tabwriter.Writer, _ struct{}) {
+		}, func(t *aligned.Writer, _ struct{}) {
 			has := "has"
 			if c.DryRun {
 				has = "would have"

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // repairFlags are what retry and accept have in common.
@@ -110,7 +110,7 @@ func (r workRepair) one(e *cli.Env, cl *client.Client, target string) error {
 		return err
 	}
 	fmt.Fprintf(e.Err, "%s: %s\n", out.Unit, cli.Printable(out.Note))
-	err = e.Print(out, func(t *tabwriter.Writer) {
+	err = e.Print(out, func(t *aligned.Writer) {
 		if !r.op.DryRun {
 			cli.Row(t, out.Session)
 		}
@@ -154,7 +154,7 @@ func (c *jobsWaiveCmd) Run(e *cli.Env) error {
 			*list = append(*list, out)
 		}
 		return err
-	}, func(t *tabwriter.Writer, list []work.WorkOutcome) {
+	}, func(t *aligned.Writer, list []work.WorkOutcome) {
 		verb := "is"
 		if c.DryRun {
 			verb = "would be"

@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -19,6 +18,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/batch/sessioncsv"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type SessionsCmd struct {
@@ -74,7 +74,7 @@ func (c *SessionsCmd) Run(e *cli.Env, k *kong.Context) (err error) {
 			return cli.KnownUnit(e, cl, c.Unit)
 		}
 		return err
-	}, func(t *tabwriter.Writer, p futago.SessionPage) {
+	}, func(t *aligned.Writer, p futago.SessionPage) {
 		if len(p.Sessions) == 0 {
 			cli.Row(t, "There is no such session. futago jobs run starts one.")
 			return
@@ -90,7 +90,7 @@ func (c *SessionsCmd) Run(e *cli.Env, k *kong.Context) (err error) {
 const wideSessions = 130
 
 // listSessions prints the rows. columns is the width of the terminal, or 0.
-func listSessions(t *tabwriter.Writer, list []futago.SessionHead, columns int) {
+func listSessions(t *aligned.Writer, list []futago.SessionHead, columns int) {
 	narrow := columns > 0 && columns < wideSessions
 	if narrow {
 		cli.Row(t, "SESSION", "UNIT", cli.Zoned("STARTED"), "DURATION", "STATE")
@@ -181,7 +181,7 @@ func (c *sessionShowCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *futago.SessionDetail) (err error) {
 		*out, err = findSession(e, cl, c.Session)
 		return err
-	}, func(t *tabwriter.Writer, s futago.SessionDetail) {
+	}, func(t *aligned.Writer, s futago.SessionDetail) {
 		fmt.Fprintf(t, "Session %s of %s, started %s by %s\n", s.ID, ofUnit(&s.SessionStart, s.Whole.Job),
 			s.StartedAt.Local().Format(time.DateTime), cli.Printable(batch.StartedBy(s.Trigger)))
 		if s.Whole.RetriedBy != "" {
@@ -280,7 +280,7 @@ func (c *sessionVerbCmd) operate(e *cli.Env, k *kong.Context, o httpapi.Operatio
 			})
 		}
 		return err
-	}, func(t *tabwriter.Writer, _ struct{}) {
+	}, func(t *aligned.Writer, _ struct{}) {
 		cli.Row(t, fmt.Sprintf("%s: %s%s. See futago session %s", cmp.Or(string(c.Job), c.Session), o.Verb, later, c.Session))
 	})
 }

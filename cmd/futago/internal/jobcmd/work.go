@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -17,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type jobsOwedCmd struct {
@@ -36,7 +36,7 @@ func (c *jobsOwedCmd) Run(e *cli.Env) error {
 			q.Set("unit", string(c.Unit))
 		}
 		return cl.Get(e.Ctx, work.Path, q, out)
-	}, func(t *tabwriter.Writer, list []work.UnfinishedWork) {
+	}, func(t *aligned.Writer, list []work.UnfinishedWork) {
 		if len(list) == 0 {
 			cli.Row(t, "No work is unfinished.")
 			return
@@ -45,7 +45,7 @@ func (c *jobsOwedCmd) Run(e *cli.Env) error {
 	})
 }
 
-func printWork(t *tabwriter.Writer, list []work.UnfinishedWork) {
+func printWork(t *aligned.Writer, list []work.UnfinishedWork) {
 	cli.Row(t, "WORK", "UNIT", "DAY", cli.Zoned("DUE"), "INPUTS", "STATE", "SESSION", "JOBS")
 	for _, w := range list {
 		cli.Row(t, cmp.Or(w.ID, "-"), w.Unit, w.Day, w.Due.Local().Format(time.DateTime), cli.Printable(w.InputText()), w.State, w.Session, cli.Printable(fact.Text(w.Left())))
@@ -104,7 +104,7 @@ func (c *sessionResumeCmd) Run(e *cli.Env, k *kong.Context) error {
 		return err
 	}
 	defer cl.Close()
-	// A session that is only held owes nothing yet, and an older manager has no plans. The operation itself decides then.
+	// A session that is only held owes nothing yet. The operation itself decides then.
 	plan, err := operateWork(e, cl, c.Session, work.WorkOperation{Verb: work.VerbContinue, DryRun: true})
 	if err == nil && plan.Session != c.Session {
 		return next.Run(e)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
@@ -14,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // countingNote says which runs of a unit count, as a YAML comment.
@@ -89,7 +89,7 @@ func operateWork(e *cli.Env, cl *client.Client, target string, op work.WorkOpera
 	err := cli.Order(context.WithoutCancel(e.Ctx), cl, work.Path+"/"+url.PathEscape(target)+"/operate", op, &out)
 	var list []work.UnfinishedWork
 	if fact.Is(fact.InError(err), workfact.Choose) && cl.Get(e.Ctx, work.Path, url.Values{"unit": {target}}, &list) == nil {
-		t := tabwriter.NewWriter(e.Err, 0, 0, 2, ' ', 0)
+		t := aligned.NewWriter(e.Err)
 		printWork(t, work.Repairable(list))
 		_ = t.Flush() // the error names them too
 	}

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // queryTimeout outlasts the manager's limits: 5 s in the queue and 20 s of evaluation.
@@ -60,10 +60,10 @@ func (c *QueryCmd) Run(e *cli.Env) error {
 		}
 		series = make([]promSeries, 1)
 		return json.Unmarshal(out.Result, &series[0].Value)
-	}, func(t *tabwriter.Writer, _ promData) { printSeries(t, series) })
+	}, func(t *aligned.Writer, _ promData) { printSeries(t, series) })
 }
 
-func printSeries(t *tabwriter.Writer, series []promSeries) {
+func printSeries(t *aligned.Writer, series []promSeries) {
 	if len(series) == 0 {
 		cli.Row(t, "No series matches.")
 		return

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/human"
 )
 
@@ -27,7 +27,7 @@ type reportFlags struct {
 }
 
 // printReport requests a report for the period in this host's zone. period is that of *out.
-func printReport[R interface{ CSV() []byte }](e *cli.Env, f reportFlags, path string, q url.Values, out *R, period *report.Period, show func(*tabwriter.Writer)) error {
+func printReport[R interface{ CSV() []byte }](e *cli.Env, f reportFlags, path string, q url.Values, out *R, period *report.Period, show func(*aligned.Writer)) error {
 	p, err := report.ParsePeriod(f.Period, f.From, f.To, time.Now())
 	if err != nil {
 		return err
@@ -47,7 +47,7 @@ func printReport[R interface{ CSV() []byte }](e *cli.Env, f reportFlags, path st
 		_, err := e.Out.Write((*out).CSV())
 		return err
 	}
-	return e.Print(out, func(t *tabwriter.Writer) {
+	return e.Print(out, func(t *aligned.Writer) {
 		const layout = time.DateTime + " MST"
 		cli.Row(t, "From "+period.From.Format(layout)+" to "+period.To.Format(layout))
 		show(t)
@@ -65,7 +65,7 @@ type availabilityReportCmd struct {
 func (c *availabilityReportCmd) Run(e *cli.Env) error {
 	var a report.Availability
 	q := url.Values{"by": {c.By}, "on": {c.On}, "monitor": {c.Monitor}}
-	return printReport(e, c.reportFlags, report.AvailabilityPath, q, &a, &a.Period, func(t *tabwriter.Writer) {
+	return printReport(e, c.reportFlags, report.AvailabilityPath, q, &a, &a.Period, func(t *aligned.Writer) {
 		cli.Row(t, strings.ToUpper(a.By), "AVAILABLE", "WHEN MEASURED", "UP", "DOWN", "MAINTENANCE", "NO DATA", "OUTAGES")
 		for _, r := range append(a.Rows, a.Total) {
 			name := cmp.Or(string(r.Scope), strings.TrimSpace(string(r.Node)+" "+r.Monitor), "(mean of all nodes)")
@@ -97,7 +97,7 @@ type jobReportCmd struct {
 // Run prints the report.
 func (c *jobReportCmd) Run(e *cli.Env) error {
 	var j report.Jobs
-	return printReport(e, c.reportFlags, report.JobsPath, url.Values{"unit": {c.Unit}}, &j, &j.Period, func(t *tabwriter.Writer) {
+	return printReport(e, c.reportFlags, report.JobsPath, url.Values{"unit": {c.Unit}}, &j, &j.Period, func(t *aligned.Writer) {
 		if j.Gap != nil {
 			cli.Row(t, "Incomplete: "+fact.Text(j.Gap))
 		}

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type SeriesCmd struct {
@@ -25,7 +25,7 @@ func (*seriesTopCmd) Run(e *cli.Env) error {
 	e.Timeout = queryTimeout
 	return cli.Call(e, func(cl *client.Client, out *timeseries.Usage) error {
 		return cl.Get(e.Ctx, timeseries.UsagePath, nil, out)
-	}, func(t *tabwriter.Writer, u timeseries.Usage) {
+	}, func(t *aligned.Writer, u timeseries.Usage) {
 		cli.Row(t, "SOURCE", "SERIES", "METRIC", "SERIES", "LABEL", "VALUES")
 		for i, m := range u.Metrics {
 			source, total, values := cli.Printable(cmp.Or(m.Source, "-")), strconv.Itoa(m.SourceSeries), "-"
@@ -65,7 +65,7 @@ func (c *seriesDeleteCmd) Run(e *cli.Env) error {
 	e.Timeout = queryTimeout
 	return cli.Call(e, func(cl *client.Client, out *timeseries.Deleted) error {
 		return cl.Do(e.Ctx, http.MethodPost, timeseries.DeletePath, cli.NewKey(), timeseries.Deletion{Match: c.Selector, Source: c.Source, DryRun: c.DryRun}, out)
-	}, func(t *tabwriter.Writer, d timeseries.Deleted) {
+	}, func(t *aligned.Writer, d timeseries.Deleted) {
 		verb := "Deleted"
 		if c.DryRun {
 			verb = "Would delete"

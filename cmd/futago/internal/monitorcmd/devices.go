@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -16,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/monitoring/device/snmpagent"
 	"github.com/futago/futago/internal/resource/yamljson"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type ProfilesCmd struct {
@@ -32,7 +32,7 @@ type profileShippedCmd struct {
 func (c *profileShippedCmd) Run(e *cli.Env) error {
 	all := device.Shipped()
 	if c.Name == "" {
-		return e.Print(all, func(t *tabwriter.Writer) {
+		return e.Print(all, func(t *aligned.Writer) {
 			cli.Row(t, "PROFILE", "TABLES", "DESCRIPTION")
 			for _, p := range all {
 				cli.Row(t, p.Name, strings.Join(p.Covers(), ", "), p.Description)
@@ -43,7 +43,7 @@ func (c *profileShippedCmd) Run(e *cli.Env) error {
 	if i < 0 {
 		return futago.Errorf(futago.CodeNotFound, "no shipped profile is named %q", c.Name).WithAction("see futago profile shipped")
 	}
-	return e.Print(all[i], func(t *tabwriter.Writer) {
+	return e.Print(all[i], func(t *aligned.Writer) {
 		_ = yamljson.Write(t, all[i:i+1]) // Flush reports write errors
 	})
 }
@@ -77,7 +77,7 @@ func (c *profileTestCmd) Run(e *cli.Env) error {
 			*out = append(*out, profileReading{table, reader.Profiles(), policy.Judge(result.Bounded())})
 		}
 		return nil
-	}, func(t *tabwriter.Writer, readings []profileReading) {
+	}, func(t *aligned.Writer, readings []profileReading) {
 		cli.Row(t, "TABLE", "PROFILES", "KEY", "VERDICT", "RESULT")
 		for _, r := range readings {
 			for _, v := range r.Items {
@@ -155,7 +155,7 @@ func (c *snmpWalkCmd) Run(e *cli.Env) error {
 			return failure
 		}
 		return futago.Errorf(futago.CodeNotFound, "the SNMP agent of %s has no variables there", c.Node)
-	}, func(t *tabwriter.Writer, list []snmpagent.Variable) {
+	}, func(t *aligned.Writer, list []snmpagent.Variable) {
 		for _, v := range list {
 			line := v.OID + " = " + cli.Printable(v.Value)
 			if v.Label != "" {

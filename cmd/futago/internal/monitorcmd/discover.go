@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/discovery"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/human"
 )
 
@@ -63,7 +63,7 @@ func (c *discoverScanCmd) Run(e *cli.Env) error {
 		return err
 	}
 	if c.NoWait {
-		return e.Print(s, func(t *tabwriter.Writer) {
+		return e.Print(s, func(t *aligned.Writer) {
 			cli.Row(t, fmt.Sprintf("Scan %d is queued. See futago discover show %[1]d.", s.ID))
 		})
 	}
@@ -156,7 +156,7 @@ func showProposal(e *cli.Env, cl *client.Client, id uint64, c scanChoice) error 
 	if err := cl.Get(e.Ctx, scanPath(id)+"/proposal", q, &p); err != nil {
 		return err
 	}
-	err := e.Print(p, func(t *tabwriter.Writer) {
+	err := e.Print(p, func(t *aligned.Writer) {
 		proposalTable(t, p.Nodes)
 		proposalSummary(t, &p, "Proposed")
 		if len(p.Nodes) > 0 && !p.Scan.Open() {
@@ -184,7 +184,7 @@ func (c scanChoice) flags() (text string) {
 	return text
 }
 
-func proposalTable(t *tabwriter.Writer, nodes []discovery.ProposedNode) {
+func proposalTable(t *aligned.Writer, nodes []discovery.ProposedNode) {
 	if len(nodes) == 0 {
 		return
 	}
@@ -202,7 +202,7 @@ func proposalTable(t *tabwriter.Writer, nodes []discovery.ProposedNode) {
 	cli.Row(t, "")
 }
 
-func proposalSummary(t *tabwriter.Writer, p *discovery.ScanProposal, verb string) {
+func proposalSummary(t *aligned.Writer, p *discovery.ScanProposal, verb string) {
 	cli.Row(t, scanSummary(&p.Scan))
 	if p.Scan.Resumed > 0 {
 		cli.Row(t, "It was interrupted, as by a failover, and continued at the first address that had no stored result.")
@@ -235,7 +235,7 @@ func (c *discoverAcceptCmd) Run(e *cli.Env) error {
 			return err
 		}
 		return cl.Do(e.Ctx, http.MethodPost, scanPath(id)+"/accept", cli.NewKey(), discovery.ScanSelection{Only: c.Only, Skip: c.Skip, SkipTemplates: c.SkipTemplate, NoDependencies: c.NoDependencies}, out)
-	}, func(t *tabwriter.Writer, p discovery.ScanProposal) {
+	}, func(t *aligned.Writer, p discovery.ScanProposal) {
 		proposalSummary(t, &p, "Accepted")
 		if len(p.Nodes) > 0 {
 			cli.Row(t, "See futago monitor status.")
@@ -249,7 +249,7 @@ type discoverListCmd struct{}
 func (*discoverListCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *[]discovery.Scan) error {
 		return cl.Get(e.Ctx, discovery.ScansPath, nil, out)
-	}, func(t *tabwriter.Writer, all []discovery.Scan) {
+	}, func(t *aligned.Writer, all []discovery.Scan) {
 		if len(all) == 0 {
 			cli.Row(t, "There are no scans. Start one with futago discover RANGE.")
 			return
@@ -269,5 +269,5 @@ type discoverStopCmd struct {
 func (c *discoverStopCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *discovery.Scan) error {
 		return cl.Do(e.Ctx, http.MethodPost, scanPath(c.Scan)+"/stop", cli.NewKey(), nil, out)
-	}, func(t *tabwriter.Writer, s discovery.Scan) { cli.Row(t, scanSummary(&s)) })
+	}, func(t *aligned.Writer, s discovery.Scan) { cli.Row(t, scanSummary(&s)) })
 }

@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -14,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type MonitorsCmd struct {
@@ -54,7 +54,7 @@ func (c *monitorStatusCmd) Run(e *cli.Env) error {
 	}, printMonitorStatus)
 }
 
-func printMonitorStatus(t *tabwriter.Writer, list []monitoring.Status) {
+func printMonitorStatus(t *aligned.Writer, list []monitoring.Status) {
 	if len(list) == 0 {
 		cli.Row(t, "No monitors are running.")
 		return

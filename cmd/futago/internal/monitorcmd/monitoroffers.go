@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
@@ -16,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/internal/text/textfile"
 )
@@ -28,7 +28,7 @@ type monitorOffersCmd struct {
 func (c *monitorOffersCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *discovery.NodeOffers) error {
 		return cl.Get(e.Ctx, discovery.OffersPath, url.Values{"node": {cmp.Or(c.Node, string(futago.ScopeAll))}}, out)
-	}, func(t *tabwriter.Writer, found discovery.NodeOffers) {
+	}, func(t *aligned.Writer, found discovery.NodeOffers) {
 		if found.DeniesRelay {
 			fmt.Fprintln(e.Err, "Warning: the host's agent.toml forbids network checks (runs.deny_relay), so they are not offered.")
 		}
@@ -52,7 +52,7 @@ func (c *monitorOffersCmd) Run(e *cli.Env) error {
 	})
 }
 
-func printOpenOffers(t *tabwriter.Writer, services []discovery.OfferedService) {
+func printOpenOffers(t *aligned.Writer, services []discovery.OfferedService) {
 	cli.Row(t, "NODE", "PROGRAM", "LISTENS", "TEMPLATE", "ACCEPT WITH")
 	for _, s := range services {
 		for i := range s.Offers {
@@ -95,7 +95,7 @@ type monitorDismissCmd struct {
 func (c *monitorDismissCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *discovery.OfferDismissal) error {
 		return cl.Do(e.Ctx, http.MethodPost, discovery.DismissalsPath, cli.NewKey(), discovery.OfferDismissal{Node: c.Node, Template: c.Template, Use: c.Name, Undo: c.Undo}, out)
-	}, func(t *tabwriter.Writer, d discovery.OfferDismissal) {
+	}, func(t *aligned.Writer, d discovery.OfferDismissal) {
 		state := "no longer offered"
 		if d.Undo {
 			state = "offered again"

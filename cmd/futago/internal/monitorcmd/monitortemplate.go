@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource/yamljson"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type TemplatesCmd struct {
@@ -32,7 +33,7 @@ type templateListCmd struct{}
 func (*templateListCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *[]templates.Available) error {
 		return cl.Get(e.Ctx, templates.AvailablePath, nil, out)
-	}, func(t *tabwriter.Writer, all []templates.Available) {
+	}, func(t *aligned.Writer, all []templates.Available) {
 		cli.Row(t, "TEMPLATE", "FROM", "DESCRIPTION")
 		for _, a := range all {
 			description := cli.Printable(a.Description)
@@ -61,7 +62,7 @@ func (c *templateShowCmd) Run(e *cli.Env) error {
 		}
 		*out = &found.Template
 		return nil
-	}, func(t *tabwriter.Writer, v *templates.Template) {
+	}, func(t *aligned.Writer, v *templates.Template) {
 		_ = yamljson.Write(t, []*templates.Template{v}) // Flush reports write errors
 	})
 }
@@ -92,7 +93,7 @@ func (c *monitorTemplateCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	return e.Print(list, func(t *tabwriter.Writer) { _ = yamljson.Write(t, list) }) // Flush reports write errors
+	return e.Print(list, func(t *aligned.Writer) { _ = yamljson.Write(t, list) }) // Flush reports write errors
 }
 
 // templatesAndMonitors returns the shipped templates if the cluster's cannot be read.
@@ -108,7 +109,7 @@ func templatesAndMonitors(e *cli.Env) (all []templates.Available, stored []monit
 	if cl.Get(ctx, templates.AvailablePath, nil, &all) == nil {
 		return all, stored, err
 	}
-	// An older manager has no such list, and a role may not read it.
+	// A role may not read that list.
 	library := templates.Library{Recorded: err != nil || slices.ContainsFunc(stored, func(m monitoring.Monitor) bool { return m.From != nil })}
 	_ = cl.Get(ctx, templates.Templates.Path(), nil, &library.Own)
 	return library.Available(stored), stored, err
@@ -175,7 +176,7 @@ func (c *monitorAddCmd) Run(e *cli.Env) error {
 		return cli.Call(e, func(cl *client.Client, out **templates.TemplateOutcome) error {
 			*out = &done
 			return send(cl)
-		}, func(t *tabwriter.Writer, _ *templates.TemplateOutcome) { c.show(t, &done, e.Did()) })
+		}, func(t *aligned.Writer, _ *templates.TemplateOutcome) { c.show(t, &done, e.Did()) })
 	}
 	return cli.Call(e, func(cl *client.Client, ids *[]futago.FacilityID) error {
 		err := send(cl)
@@ -183,10 +184,10 @@ func (c *monitorAddCmd) Run(e *cli.Env) error {
 			*ids = append(*ids, u.ID)
 		}
 		return err
-	}, func(t *tabwriter.Writer, _ []futago.FacilityID) { c.show(t, &done, e.Did()) })
+	}, func(t *aligned.Writer, _ []futago.FacilityID) { c.show(t, &done, e.Did()) })
 }
 
-func (c *monitorAddCmd) show(t *tabwriter.Writer, done *templates.TemplateOutcome, effect string) {
+func (c *monitorAddCmd) show(t *aligned.Writer, done *templates.TemplateOutcome, effect string) {
 	is, were := "is", "set"
 	if c.DryRun {
 		is, were = "would be", "that would be set"
@@ -218,4 +219,9 @@ func nameFlag(use string) string {
 		return ""
 	}
 	return " --name " + use
+}
+
+// sendIntent has the leader carry out an intent.
+func sendIntent(e *cli.Env, cl *client.Client, in templates.TemplateIntent, dry cli.DryRunFlag, out *templates.TemplateOutcome) error {
+	return cl.Do(e.Ctx, http.MethodPost, templates.UsesPath+dry.Request(e), cli.NewKey(), in, out)
 }

@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/alecthomas/kong"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type monitorUsesCmd struct {
@@ -24,7 +24,7 @@ type monitorUsesCmd struct {
 func (c *monitorUsesCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *[]templates.AppliedTemplate) error {
 		return cl.Get(e.Ctx, templates.UsesPath, url.Values{"node": {c.Node}}, out)
-	}, func(t *tabwriter.Writer, list []templates.AppliedTemplate) {
+	}, func(t *aligned.Writer, list []templates.AppliedTemplate) {
 		cli.Row(t, "TEMPLATE", "THROUGH", "STATE", "VALUES")
 		for _, a := range list {
 			var values []string
@@ -67,7 +67,7 @@ func (c *monitorUseCmd) Run(e *cli.Env, k *kong.Context) error {
 			*out = append(*out, operatedUse{u, e.Written.Report.Effect})
 		}
 		return err
-	}, func(t *tabwriter.Writer, uses []operatedUse) {
+	}, func(t *aligned.Writer, uses []operatedUse) {
 		done := map[templates.Action]string{templates.Pause: "paused", templates.Resume: "resumed", templates.Drop: "dropped"}[action]
 		for _, u := range uses {
 			cli.Row(t, fmt.Sprintf("Template %s %s on node %s%s.", templates.Label(c.Template, c.Name), c.Outcome(done), u.ID, e.Did()))

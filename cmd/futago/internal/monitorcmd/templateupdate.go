@@ -5,12 +5,12 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type templateUpdateCmd struct {
@@ -26,7 +26,7 @@ func (c *templateUpdateCmd) Run(e *cli.Env) error {
 	e.Written.WantsChanges = true
 	return cli.Call(e, func(cl *client.Client, out *templates.UpdateOutcome) error {
 		return cl.Do(e.Ctx, http.MethodPost, templates.UpdatesPath+"?"+query.Encode(), cli.NewKey(), templates.TemplateUpdate{Template: c.Name, Restore: c.Restore}, out)
-	}, func(t *tabwriter.Writer, done templates.UpdateOutcome) {
+	}, func(t *aligned.Writer, done templates.UpdateOutcome) {
 		report := e.Written.Report
 		if report.Effect == effect.Unchanged {
 			cli.Row(t, fmt.Sprintf("The monitors of template %s are up to date%s.", c.Name, e.Did()))

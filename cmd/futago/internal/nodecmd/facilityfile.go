@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/httpapi"
@@ -17,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/configdir"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // namesFile reports whether the only argument of node set or scope set is a file. An ID may have
@@ -78,5 +78,5 @@ func changeFacility(e *cli.Env, f cli.DryRunFlag, path string, request func(*cli
 			out.stored = cli.StoredObject(e, cl, path, filepath.Base(path))
 		}
 		return err
-	}, func(t *tabwriter.Writer, c changedFacility) { showDifferences(t, c.done) })
+	}, func(t *aligned.Writer, c changedFacility) { showDifferences(t, c.done) })
 }

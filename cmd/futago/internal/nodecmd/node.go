@@ -10,13 +10,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/mergepatch"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type NodesCmd struct {
@@ -39,7 +39,7 @@ func (c *NodesCmd) Run(e *cli.Env) error {
 	}
 	return cli.Call(e, func(cl *client.Client, out *[]httpapi.NodeView) error {
 		return cl.Get(e.Ctx, cli.NodesPath, q, out)
-	}, func(t *tabwriter.Writer, ns []httpapi.NodeView) {
+	}, func(t *aligned.Writer, ns []httpapi.NodeView) {
 		if len(ns) == 0 {
 			cli.Row(t, "There is no such node. futago node set adds one.")
 			return
@@ -71,7 +71,7 @@ type nodeShowCmd struct {
 func (c *nodeShowCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *httpapi.NodeView) error {
 		return cl.Get(e.Ctx, cli.NodesPath+"/"+url.PathEscape(c.ID), nil, out)
-	}, func(t *tabwriter.Writer, n httpapi.NodeView) {
+	}, func(t *aligned.Writer, n httpapi.NodeView) {
 		cli.Row(t, "Node", n.ID)
 		cli.RowsOf(t, "Name", n.Name, "Description", n.Description)
 		cli.Row(t, "Platform", n.Platform)
@@ -149,7 +149,7 @@ func (c *nodeSetCmd) Run(e *cli.Env) error {
 	}
 	p := cli.Patch{
 		Path: cli.NodesPath + "/" + url.PathEscape(c.ID), Fields: fields, DryRun: c.DryRun,
-		Blank: mergepatch.Object{"id": c.ID, "platform": futago.PlatformOther},
+		Create: true,
 	}
 	return changeFacility(e, c.DryRunFlag, p.Path, func(cl *client.Client, out *httpapi.Imported) error { return p.Send(e, cl, out) })
 }

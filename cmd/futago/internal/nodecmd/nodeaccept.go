@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"reflect"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/httpapi"
@@ -14,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource/mergepatch"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type nodeAcceptCmd struct {
@@ -30,7 +30,7 @@ func (c *nodeAcceptCmd) Run(e *cli.Env) error {
 			return cmp.Or(cl.Get(e.Ctx, path, nil, nil), err)
 		}
 		return cli.Patch{Path: path, Fields: mergepatch.Object{"inventory": wholeInventory(found)}}.Send(e, cl, out)
-	}, func(t *tabwriter.Writer, _ httpapi.Imported) {
+	}, func(t *aligned.Writer, _ httpapi.Imported) {
 		cli.Row(t, fmt.Sprintf("Accepted the device as node %s.%s", c.ID, e.Did()))
 		inventoryRows(t, found)
 	})
@@ -66,6 +66,6 @@ func (c *nodeAcceptCmd) device(e *cli.Env, cl *client.Client) (*futago.Inventory
 	}
 }
 
-func inventoryRows(t *tabwriter.Writer, i *futago.Inventory) {
+func inventoryRows(t *aligned.Writer, i *futago.Inventory) {
 	cli.RowsOf(t, "Model", i.Model, "Serial number", i.Serial, "Firmware", i.Firmware, "System name", i.SystemName, "SNMP engine", i.Engine, "SSH host key", i.HostKey)
 }

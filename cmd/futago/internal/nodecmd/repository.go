@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/httpapi"
@@ -16,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource/yamljson"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type RepositoryCmd struct {
@@ -130,7 +130,7 @@ func change(e *cli.Env, request func(*client.Client, *httpapi.Imported) error) e
 	return cli.Call(e, request, showDifferences)
 }
 
-func showDifferences(t *tabwriter.Writer, done httpapi.Imported) {
+func showDifferences(t *aligned.Writer, done httpapi.Imported) {
 	count := map[node.Effect]int{}
 	for _, d := range done.Differences {
 		count[d.Effect]++
@@ -170,7 +170,7 @@ func fieldTexts(fields []node.FieldDifference) (out []string) {
 
 type rulesCmd struct {
 	Show rulesShowCmd  `cmd:"" default:"1" help:"Show the rules."`
-	Set  rulesApplyCmd `cmd:"" aliases:"apply" help:"Replace the rules with those in a file."`
+	Set  rulesApplyCmd `cmd:"" help:"Replace the rules with those in a file."`
 }
 
 type rulesShowCmd struct{}
@@ -179,7 +179,7 @@ type rulesShowCmd struct{}
 func (*rulesShowCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *futago.Registration) error {
 		return cl.Get(e.Ctx, cli.RegistrationPath, nil, out)
-	}, func(t *tabwriter.Writer, r futago.Registration) {
+	}, func(t *aligned.Writer, r futago.Registration) {
 		if err := yamljson.Write(t, []futago.Registration{r}); err != nil {
 			cli.Row(t, err)
 		}
@@ -220,7 +220,7 @@ func (c *rulesApplyCmd) Run(e *cli.Env) error {
 			return err
 		}
 		return cl.Do(ctx, http.MethodPut, cli.RegistrationPath+cli.DryRunQuery(c.DryRun), cli.NewKey(), body, out)
-	}, func(t *tabwriter.Writer, r futago.Registration) {
+	}, func(t *aligned.Writer, r futago.Registration) {
 		if c.DryRun {
 			cli.Row(t, fmt.Sprintf("%d rules would be set.", len(r.Rules)))
 			return

@@ -4,13 +4,13 @@ import (
 	"net/url"
 	"reflect"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/mergepatch"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type ScopesCmd struct{}
@@ -19,14 +19,14 @@ type ScopesCmd struct{}
 func (*ScopesCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *[]httpapi.ScopeView) error {
 		return cl.Get(e.Ctx, cli.ScopesPath, nil, out)
-	}, func(t *tabwriter.Writer, all []httpapi.ScopeView) {
+	}, func(t *aligned.Writer, all []httpapi.ScopeView) {
 		cli.Row(t, "SCOPE", "NODES", "NAME")
 		tree(t, all, "", 0)
 	})
 }
 
 // tree writes the scopes below one, each indented by its depth.
-func tree(t *tabwriter.Writer, all []httpapi.ScopeView, above futago.FacilityID, depth int) {
+func tree(t *aligned.Writer, all []httpapi.ScopeView, above futago.FacilityID, depth int) {
 	for _, s := range all {
 		if s.Parent == above {
 			cli.Row(t, strings.Repeat("  ", depth)+string(s.ID), s.Count, cli.Printable(s.Name))
@@ -50,7 +50,7 @@ type scopeShowCmd struct {
 func (c *scopeShowCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *futago.Scope) error {
 		return cl.Get(e.Ctx, cli.ScopesPath+"/"+url.PathEscape(c.ID), nil, out)
-	}, func(t *tabwriter.Writer, s futago.Scope) {
+	}, func(t *aligned.Writer, s futago.Scope) {
 		cli.Row(t, "Scope", s.ID)
 		cli.RowsOf(t, "Name", s.Name, "Description", s.Description, "Below", string(s.Parent), "Via", string(s.Via), "Credentials", strings.Join(s.Credentials, " "))
 		cli.Row(t, "Nodes", cli.Spaced(s.Nodes))
@@ -89,7 +89,7 @@ func (c *scopeSetCmd) Run(e *cli.Env) error {
 	cli.PutList(fields, mergepatch.AddNodes, c.Add)
 	cli.PutList(fields, mergepatch.DropNodes, c.Drop)
 	cli.RemoveEmpty(fields, "parent", "via")
-	p := cli.Patch{Path: cli.ScopesPath + "/" + url.PathEscape(c.ID), Fields: fields, DryRun: c.DryRun, Blank: mergepatch.Object{"id": c.ID}}
+	p := cli.Patch{Path: cli.ScopesPath + "/" + url.PathEscape(c.ID), Fields: fields, DryRun: c.DryRun, Create: true}
 	return changeFacility(e, c.DryRunFlag, p.Path, func(cl *client.Client, out *httpapi.Imported) error { return p.Send(e, cl, out) })
 }
 

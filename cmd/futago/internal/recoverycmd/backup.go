@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"os"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"golang.org/x/term"
@@ -18,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/recovery/backup"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -149,7 +149,7 @@ func (c *BackupCmd) Run(e *cli.Env) error {
 	if err := atomicfile.Fill(c.File, 0o600, fill); err != nil {
 		return hostconfig.NoRoom(err, c.File)
 	}
-	return e.Print(m, func(t *tabwriter.Writer) { showBackup(t, m) })
+	return e.Print(m, func(t *aligned.Writer) { showBackup(t, m) })
 }
 
 func (c *BackupCmd) verify(e *cli.Env) error {
@@ -173,7 +173,7 @@ func (c *BackupCmd) verify(e *cli.Env) error {
 			return err
 		}
 	}
-	return e.Print(m, func(t *tabwriter.Writer) {
+	return e.Print(m, func(t *aligned.Writer) {
 		if showBackup(t, m); len(r.Keys()) > 0 {
 			cli.Row(t, "Passphrase", checked)
 		}
@@ -196,7 +196,7 @@ func openBackup(e *cli.Env, path string) (*os.File, *backup.Reader, error) {
 	return nil, nil, errors.Join(err, f.Close())
 }
 
-func showBackup(t *tabwriter.Writer, m backup.Manifest) {
+func showBackup(t *aligned.Writer, m backup.Manifest) {
 	cli.Row(t, "Backup of", fmt.Sprintf("cluster %s, complete", m.ClusterName))
 	cli.Row(t, "Made", fmt.Sprintf("%s by manager %s, version %s", m.MadeAt.Local().Format(time.DateTime), m.MadeBy, m.Version))
 	cli.Row(t, "Up to", fmt.Sprintf("entry %d, hash %.16s", m.Entry, m.Hash))

@@ -3,7 +3,6 @@ package recoverycmd
 import (
 	"fmt"
 	"net/http"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -11,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 // RetentionCmds are the commands that delete history.
@@ -57,7 +57,7 @@ func (c *purgeCmd) Run(e *cli.Env) error {
 				return err
 			}
 		}
-	}, func(t *tabwriter.Writer, total retention.PurgeResult) {
+	}, func(t *aligned.Writer, total retention.PurgeResult) {
 		verb := "Deleted"
 		if c.DryRun {
 			verb = "Would delete"

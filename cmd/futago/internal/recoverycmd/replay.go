@@ -2,11 +2,11 @@ package recoverycmd
 
 import (
 	"fmt"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/recovery/replay"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type ReplayCmd struct {
@@ -53,7 +53,7 @@ func (c *ReplayCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	return e.Print(r, func(t *tabwriter.Writer) {
+	return e.Print(r, func(t *aligned.Writer) {
 		r.Table(t)
 		switch {
 		case r.DryRun:

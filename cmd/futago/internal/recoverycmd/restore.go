@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -17,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/recovery/backup"
 	losthistory "github.com/futago/futago/internal/replica/lost"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type RestoreCmd struct {
@@ -81,7 +81,7 @@ func (c *RestoreCmd) Run(e *cli.Env) error {
 		if err := manager.CheckRestore(e.Ctx, o); err != nil {
 			return err
 		}
-		return e.Print(m, func(t *tabwriter.Writer) {
+		return e.Print(m, func(t *aligned.Writer) {
 			showBackup(t, m)
 			cli.Row(t, "Dry run", "it can be restored into "+cfg.DataDir+"; nothing was changed")
 			showDecisions(t, restoreDecisions(m))
@@ -163,7 +163,7 @@ func (c *RestoreCmd) passphrase(e *cli.Env, r *backup.Reader) (string, error) {
 }
 
 func (c *RestoreCmd) confirm(e *cli.Env, m backup.Manifest) error {
-	t := tabwriter.NewWriter(e.Err, 0, 8, 2, ' ', 0)
+	t := aligned.NewWriter(e.Err)
 	showBackup(t, m)
 	showDecisions(t, restoreDecisions(m))
 	if err := t.Flush(); err != nil || c.Yes {

@@ -4,11 +4,11 @@ import (
 	"encoding/hex"
 	"fmt"
 	"os"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/cluster/member"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/store"
 )
@@ -60,7 +60,7 @@ func (*VerifyCmd) Run(e *cli.Env) error {
 		return err
 	}
 	v.Entry, v.Hash, v.Digest = a.Index, hex.EncodeToString(a.Hash[:]), hex.EncodeToString(sum[:])
-	return e.Print(v, func(t *tabwriter.Writer) {
+	return e.Print(v, func(t *aligned.Writer) {
 		cli.Row(t, "Member", v.Member)
 		cli.Row(t, "Log", fmt.Sprintf("no damage, entries %d to %d", v.FirstLog, v.LastLog))
 		cli.Row(t, "Database", "no damage, on any page")

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type AgentsListCmd struct{}
@@ -19,7 +19,7 @@ func (*AgentsListCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(c *client.Client, out *[]futago.AgentStatus) (err error) {
 		*out, err = c.Agents(e.Ctx)
 		return err
-	}, func(t *tabwriter.Writer, all []futago.AgentStatus) {
+	}, func(t *aligned.Writer, all []futago.AgentStatus) {
 		if len(all) == 0 {
 			cli.Row(t, "No agent is enrolled. Start with futago token agent.")
 			return
@@ -60,7 +60,7 @@ func (c *AgentsRemoveCmd) Run(e *cli.Env) error {
 			return err
 		}
 		return cl.RemoveAgent(e.Ctx, id, cli.NewKey())
-	}, func(t *tabwriter.Writer, _ struct{}) {
+	}, func(t *aligned.Writer, _ struct{}) {
 		cli.Row(t, "Agent "+c.Agent+" removed. Its running commands continue.")
 	})
 }

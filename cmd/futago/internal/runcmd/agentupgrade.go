@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -18,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
 	agentfleet "github.com/futago/futago/internal/run/fleet"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type AgentUpgradeCmd struct {
@@ -71,7 +71,7 @@ func (c *AgentUpgradeCmd) Run(e *cli.Env) error {
 	for _, o := range slices.Sorted(maps.Keys(count)) {
 		totals = append(totals, fmt.Sprintf("%d %s", count[o], o))
 	}
-	switch err := e.Print(hosts, func(t *tabwriter.Writer) { cli.Row(t, "Agents: "+strings.Join(totals, ", ")+".") }); {
+	switch err := e.Print(hosts, func(t *aligned.Writer) { cli.Row(t, "Agents: "+strings.Join(totals, ", ")+".") }); {
 	case err != nil || e.Ctx.Err() != nil:
 		return cmp.Or(err, e.Ctx.Err())
 	case count[agentfleet.Failed] > 0:

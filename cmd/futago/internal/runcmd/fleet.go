@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/cluster/enrol"
 	agentfleet "github.com/futago/futago/internal/run/fleet"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 func agentSetup(ctx context.Context, c *client.Client) (s agentfleet.AgentSetup, err error) {
@@ -27,7 +27,7 @@ func (*AgentPackagesCmd) Run(e *cli.Env) error {
 		s, err := agentSetup(e.Ctx, c)
 		*out = s.Packages
 		return err
-	}, func(t *tabwriter.Writer, all []agentfleet.AgentPackage) {
+	}, func(t *aligned.Writer, all []agentfleet.AgentPackage) {
 		cli.Row(t, "NAME", "SIZE", "SHA-256", "SOURCE")
 		for _, p := range all {
 			cli.Row(t, cli.Printable(p.Name), fmt.Sprintf("%.1f MB", float64(p.Size)/1e6), fmt.Sprintf("%.16s", p.SHA256), cli.Printable(p.Source))
@@ -48,7 +48,7 @@ func (*agentTokensListCmd) Run(e *cli.Env) error {
 		s, err := agentSetup(e.Ctx, c)
 		*out = s.Tokens
 		return err
-	}, func(t *tabwriter.Writer, all []agentfleet.EnrolmentToken) {
+	}, func(t *aligned.Writer, all []agentfleet.EnrolmentToken) {
 		cli.Row(t, "ID", "USED", "NODES", "BY", cli.Zoned("EXPIRES"))
 		for _, k := range all {
 			cli.Row(t, k.ID, fmt.Sprint(k.Used, " of ", k.Agents), cli.Dash(cli.SomeNodes(k.Facilities)), cli.Printable(k.CreatedBy), k.ExpiresAt.Local().Format(time.DateTime))
@@ -67,7 +67,7 @@ func (c *agentTokensRevokeCmd) Run(e *cli.Env) error {
 	}
 	return cli.Call(e, func(cl *client.Client, _ *struct{}) error {
 		return cl.Do(e.Ctx, http.MethodDelete, agentfleet.TokensPath+"/"+url.PathEscape(c.ID), cli.NewKey(), nil, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) {
+	}, func(t *aligned.Writer, _ struct{}) {
 		cli.Row(t, "Token "+c.ID+" revoked. The agents that it has enrolled stay.")
 	})
 }

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"syscall"
-	"text/tabwriter"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -21,6 +20,7 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/bytetext"
 	"github.com/futago/futago/internal/text/wincmd"
 )
@@ -106,7 +106,7 @@ func (c *RunCmd) Run(e *cli.Env, k *kong.Context) (err error) {
 		fmt.Fprintf(e.Err, "Skipped: %s. Nothing runs on an unmanaged node (futago node set %s --no-unmanaged).\n", cli.SomeNodes(u), u[0])
 	}
 	if c.Detach {
-		return e.Print(ordered, func(t *tabwriter.Writer) { cli.Row(t, ordered.Batch) })
+		return e.Print(ordered, func(t *aligned.Writer) { cli.Row(t, ordered.Batch) })
 	}
 	w := newWaiter(e, cl, ordered.Batch, "")
 	w.count = ordered.Runs

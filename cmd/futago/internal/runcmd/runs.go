@@ -6,13 +6,13 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type RunsCmd struct {
@@ -43,7 +43,7 @@ func (c *runsListCmd) Run(e *cli.Env) error {
 			return cli.KnownNode(e, cl, q.Facility)
 		}
 		return err
-	}, func(t *tabwriter.Writer, p futago.RunPage) {
+	}, func(t *aligned.Writer, p futago.RunPage) {
 		if len(p.Runs) == 0 {
 			cli.Row(t, "There is no such run. Start one with futago run.")
 			return
@@ -149,7 +149,7 @@ func (c *runsShowCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *futago.Run) (err error) {
 		*out, err = cl.Run(e.Ctx, c.Name)
 		return err
-	}, func(t *tabwriter.Writer, r futago.Run) {
+	}, func(t *aligned.Writer, r futago.Run) {
 		o := r.Batch.Order
 		cli.Row(t, "Run", r.Name)
 		cli.Row(t, "Node", r.Facility)
@@ -223,7 +223,7 @@ type runsStopCmd struct {
 // Run orders the stop.
 func (c *runsStopCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, _ *struct{}) error { return stopRuns(e.Ctx, cl, c.Name, c.Force) },
-		func(t *tabwriter.Writer, _ struct{}) {
+		func(t *aligned.Writer, _ struct{}) {
 			cli.Row(t, "A stop of "+cli.Printable(c.Name)+" was requested.")
 		})
 }

@@ -25,7 +25,7 @@ func WriteLog(e *cli.Env, cl *client.Client, run *futago.Run, to *pen) error {
 		if futago.CodeOf(err) != futago.CodeNotFound {
 			return err
 		}
-		to.paper.Note("%s[the whole log is not available, so this is only its end: %s]", to.prefix, cli.Printable(cli.ExplainOldManager(e, err).Error()))
+		to.paper.Note("%s[the whole log is not available, so this is only its end: %s]", to.prefix, cli.Printable(err.Error()))
 	}
 	for _, p := range run.Result.Kept() {
 		to.write(p)

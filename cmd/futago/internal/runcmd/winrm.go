@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/winrm"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type WinRMCmd struct {
@@ -118,7 +118,7 @@ func (n winrmNode) send(e *cli.Env, c winrm.Call, values ...string) error {
 	return nil
 }
 
-func printWinRM(t *tabwriter.Writer, r winrm.CallResult) {
+func printWinRM(t *aligned.Writer, r winrm.CallResult) {
 	if len(r.Findings)+len(r.Objects) == 0 {
 		cli.Row(t, "No instances.")
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os/signal"
 	"syscall"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/cmd/internal/program"
@@ -14,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/configdir"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type ExportCmd struct {
@@ -32,7 +32,7 @@ func (c *ExportCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *[]string) (err error) {
 		*out, err = configdir.Export(e.Ctx, cl, c.Directory)
 		return err
-	}, func(t *tabwriter.Writer, files []string) {
+	}, func(t *aligned.Writer, files []string) {
 		fmt.Fprintf(t, "Wrote %d files to %s. Secrets are masked.\n", len(files), c.Directory)
 	})
 }
@@ -41,7 +41,7 @@ func (c *ExportCmd) withReferences(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *configdir.Exported) (err error) {
 		*out, err = configdir.ExportWithReferences(e.Ctx, cl, c.Directory)
 		return err
-	}, func(t *tabwriter.Writer, done configdir.Exported) {
+	}, func(t *aligned.Writer, done configdir.Exported) {
 		fmt.Fprintf(t, "Wrote %d files to %s. Environment variables that apply needs: %d.\n", len(done.Files), c.Directory, len(done.Secrets))
 		if len(done.Secrets) > 0 {
 			cli.Row(t, "VARIABLE", "OBJECT", "FIELD")
@@ -104,7 +104,7 @@ func (c *ApplyCmd) Run(e *cli.Env) error {
 	}
 	signal.Ignore(syscall.SIGPIPE) // a reader such as head must not end the command before it applies
 	outcome := outcomeOfPlan(plan, c.DryRun)
-	err = e.Print(outcome, func(t *tabwriter.Writer) {
+	err = e.Print(outcome, func(t *aligned.Writer) {
 		for _, change := range plan.Changes {
 			fmt.Fprintf(t, "%s: %s\n", change.Object, change.Effect)
 			cli.WriteDiff(t, change.Before, change.After)

@@ -4,13 +4,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/kinds/forms"
 	"github.com/futago/futago/internal/site/reference"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type ExplainCmd struct {
@@ -46,7 +46,7 @@ func (c *ExplainCmd) Run(e *cli.Env) error {
 	if field.Key == "" {
 		field.Help = kind.Describe().Doc
 	}
-	return e.Print(field, func(t *tabwriter.Writer) { describeField(t, c.Path, field) })
+	return e.Print(field, func(t *aligned.Writer) { describeField(t, c.Path, field) })
 }
 
 func listKinds(e *cli.Env) error {
@@ -54,12 +54,12 @@ func listKinds(e *cli.Env) error {
 	for _, k := range reference.Kinds() {
 		topics = append(topics, reference.Topic(k.Describe()))
 	}
-	return e.Print(topics, func(t *tabwriter.Writer) {
+	return e.Print(topics, func(t *aligned.Writer) {
 		fmt.Fprint(t, cli.Wrap("Kinds: "+strings.Join(topics, ", "), ""), "\nfutago explain KIND lists its fields, and futago explain fact the codes of the API's facts.\n")
 	})
 }
 
-func describeField(t *tabwriter.Writer, path string, f forms.Field) {
+func describeField(t *aligned.Writer, path string, f forms.Field) {
 	describe := func(name string, f forms.Field, indent string) {
 		fmt.Fprintf(t, "%s%s (%s)\n", indent, name, reference.TypeOf(f))
 		if about := reference.About(f); about != "" {
@@ -79,7 +79,7 @@ func explainFact(e *cli.Env, code string) error {
 	var codes []string
 	for _, k := range fact.Kinds() {
 		if k.Code == code {
-			return e.Print(k, func(t *tabwriter.Writer) {
+			return e.Print(k, func(t *aligned.Writer) {
 				cli.RowsOf(t, "Code", k.Code, "Arguments", k.Params, "Sentence", k.English, "Advice", k.Advice, "Japanese", k.Japanese)
 			})
 		}
@@ -88,5 +88,5 @@ func explainFact(e *cli.Env, code string) error {
 	if code != "" {
 		return reference.Unknown("fact", code, codes, "futago explain fact")
 	}
-	return e.Print(codes, func(t *tabwriter.Writer) { cli.Row(t, strings.Join(codes, "\n")) })
+	return e.Print(codes, func(t *aligned.Writer) { cli.Row(t, strings.Join(codes, "\n")) })
 }

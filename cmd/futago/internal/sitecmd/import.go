@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
@@ -17,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/site/importer/prometheus"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type ImportCmd struct {
@@ -107,7 +107,7 @@ func readSite(e *cli.Env, cl *client.Client, site *prometheus.Site) error {
 
 // print shows a new object in full only in a dry run, and ends with what needs attention.
 func (c *importPrometheusCmd) print(e *cli.Env, r importReport) error {
-	return e.Print(r, func(t *tabwriter.Writer) {
+	return e.Print(r, func(t *aligned.Writer) {
 		for _, change := range r.Changes {
 			fmt.Fprintf(t, "%s: %s\n", change.Object, change.Effect)
 			if c.DryRun || change.Before != nil {

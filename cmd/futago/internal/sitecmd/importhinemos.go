@@ -8,7 +8,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"golang.org/x/term"
@@ -22,6 +21,7 @@ import (
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/site/importer"
 	"github.com/futago/futago/internal/site/importer/hinemos"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type importHinemosCmd struct {
@@ -177,7 +177,7 @@ func (c *importHinemosCmd) apply(e *cli.Env, cl *client.Client, d *configdir.Dra
 
 // printImport shows how existing objects change, and each note once for all that it applies to.
 func printImport(e *cli.Env, r importReport) error {
-	return e.Print(r, func(t *tabwriter.Writer) {
+	return e.Print(r, func(t *aligned.Writer) {
 		for _, change := range r.Changes {
 			fmt.Fprintf(t, "%s: %s\n", change.Object, change.Effect)
 			if change.Effect != node.Added {

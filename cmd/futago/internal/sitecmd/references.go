@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"net/url"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type ReferencesCmd struct {
@@ -19,7 +19,7 @@ type ReferencesCmd struct {
 func (c *ReferencesCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *[]resource.Link) error {
 		return cl.Get(e.Ctx, resource.ReferencesPath, url.Values{"to": {c.Object}}, out)
-	}, func(t *tabwriter.Writer, links []resource.Link) {
+	}, func(t *aligned.Writer, links []resource.Link) {
 		switch {
 		case len(links) > 0 && c.Object == "":
 			cli.Row(t, "KIND", "NAME", "FIELD", "MISSING OR UNSUITABLE")

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/site/timeline"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type TimelineCmd struct {
@@ -53,7 +53,7 @@ func (c *TimelineCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *timeline.Page) error { return cl.Get(e.Ctx, timeline.Path, q, out) }, printTimeline)
 }
 
-func printTimeline(t *tabwriter.Writer, p timeline.Page) {
+func printTimeline(t *aligned.Writer, p timeline.Page) {
 	if p.Gap != nil {
 		cli.Row(t, "Warning: "+fact.Text(p.Gap))
 	}

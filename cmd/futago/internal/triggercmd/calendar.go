@@ -5,11 +5,11 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 const calendarsPath = "/api/v1/calendars"
@@ -22,7 +22,7 @@ type calendarsCmd struct{}
 func (*calendarsCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(c *client.Client, out *[]futago.CalendarState) error {
 		return c.Get(e.Ctx, calendarsPath, nil, out)
-	}, func(t *tabwriter.Writer, list []futago.CalendarState) {
+	}, func(t *aligned.Writer, list []futago.CalendarState) {
 		if len(list) == 0 {
 			cli.Row(t, "There is no calendar. futago calendar set creates one.")
 			return
@@ -72,7 +72,7 @@ func (c *calendarShowCmd) Run(e *cli.Env) error {
 }
 
 // showMonth writes the weeks, and below them what there is to say of some days.
-func showMonth(t *tabwriter.Writer, days []futago.CalendarDay) {
+func showMonth(t *aligned.Writer, days []futago.CalendarDay) {
 	cli.Row(t, days[0].Date.UTC().Format("January 2006")+", * operates:")
 	cli.Row(t, "Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
 	week := make([]any, (days[0].Date.UTC().Weekday()+6)%7)

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/calendar/holidays"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type calendarImportCmd struct {
@@ -34,7 +34,7 @@ func (c *calendarImportCmd) Run(e *cli.Env) error {
 	v.Name, v.TimeZone = c.Name, cmp.Or(c.TimeZone, v.TimeZone, "UTC")
 	return cli.Call(e, func(cl *client.Client, out *futago.Calendar) error {
 		return cl.Do(e.Ctx, http.MethodPut, calendarPath(v.Name)+c.Request(e), cli.NewKey(), v, out)
-	}, func(t *tabwriter.Writer, v futago.Calendar) {
+	}, func(t *aligned.Writer, v futago.Calendar) {
 		cli.Row(t, fmt.Sprintf("Calendar %s %s: %s in %s, until %s.%s", v.Name, c.Outcome("set"), countHolidays(v.Rules), v.TimeZone, v.Until, e.Did()))
 	})
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
-	"text/tabwriter"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -15,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -50,7 +50,7 @@ func (c *plannedRunCmd) operate(e *cli.Env, k *kong.Context, op batch.PlanOperat
 	}
 	return cli.Call(e, func(cl *client.Client, out *futago.PlannedStart) error {
 		return cl.Do(e.Ctx, http.MethodPost, triggerPath(c.Name)+"/operate", cli.NewKey(), op, out)
-	}, func(t *tabwriter.Writer, p futago.PlannedStart) {
+	}, func(t *aligned.Writer, p futago.PlannedStart) {
 		cli.Row(t, fmt.Sprintf("Run of %s at %s: %s.", what(p.Unit, p.Job), cli.Shortly(p.At), cli.Printable(cmp.Or(changeIn(p, time.Local), "as scheduled"))))
 	})
 }

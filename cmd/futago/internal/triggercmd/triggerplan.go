@@ -4,17 +4,17 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
-	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type triggerPlanCmd struct {
 	For  time.Duration     `help:"Length of the plan, from now." default:"24h" placeholder:"DURATION"`
-	On   string            `name:"day" aliases:"on" help:"On this day, by this host's clock." placeholder:"YYYY-MM-DD"`
+	On   string            `name:"day" help:"On this day, by this host's clock." placeholder:"YYYY-MM-DD"`
 	Node futago.FacilityID `help:"Only the units that have a job on this node."`
 }
 
@@ -54,7 +54,7 @@ func (c *triggerPlanCmd) Run(e *cli.Env) error {
 			out.Starts, err = startsOn(e, cl, c.Node, out.Starts)
 		}
 		return err
-	}, func(t *tabwriter.Writer, p futago.TriggerPlan) {
+	}, func(t *aligned.Writer, p futago.TriggerPlan) {
 		cli.Row(t, "TIME", "TRIGGER", "STARTS", "PROBLEM")
 		for _, line := range planRows(p.Starts, cli.TerminalWidth(e.Out) > 0) {
 			cli.Row(t, cli.Shortly(line.At), line.Trigger, what(line.Unit, line.Job)+line.repeats(), cli.Printable(noteOnStart(line.PlannedStart)))

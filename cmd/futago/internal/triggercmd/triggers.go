@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
@@ -14,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/resource/mergepatch"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 func triggerPath(name string) string { return client.TriggersPath + "/" + url.PathEscape(name) }
@@ -24,7 +24,7 @@ type TriggersCmd struct{}
 func (*TriggersCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(c *client.Client, out *[]futago.TriggerStatus) error {
 		return c.Get(e.Ctx, client.TriggersPath, nil, out)
-	}, func(t *tabwriter.Writer, list []futago.TriggerStatus) {
+	}, func(t *aligned.Writer, list []futago.TriggerStatus) {
 		cli.Row(t, "TRIGGER", "STARTS", "WHEN", "NEXT", "LAST SESSION", "PROBLEM")
 		for i := range list {
 			x := &list[i]
@@ -105,7 +105,7 @@ func (c *triggerShowCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *futago.Trigger) (err error) {
 		*out, err = cl.Trigger(e.Ctx, c.Name)
 		return err
-	}, func(t *tabwriter.Writer, shown futago.Trigger) {
+	}, func(t *aligned.Writer, shown futago.Trigger) {
 		_ = yamljson.Write(t, []futago.Trigger{shown}) // which reports its errors when it is flushed
 	})
 }
@@ -143,7 +143,7 @@ func (c *triggerSetCmd) Run(e *cli.Env) error {
 			*out = cli.Defined(e, cl, c.DryRunFlag, client.TriggersPath, all[0].Name, len(all))
 		}
 		return err
-	}, func(t *tabwriter.Writer, _ json.RawMessage) {
+	}, func(t *aligned.Writer, _ json.RawMessage) {
 		for _, x := range all {
 			cli.Row(t, fmt.Sprintf("Trigger %s %s.%s", x.Name, c.Outcome("is set"), cli.EffectWord(e.EffectOn(kinds.Triggers.Info, x.Name, len(all)))))
 		}
@@ -179,7 +179,7 @@ func (c *triggerDisableCmd) Run(e *cli.Env) error { return c.turn(e, true, "disa
 func (c *triggerArg) turn(e *cli.Env, disabled bool, done string) error {
 	return cli.Call(e, func(cl *client.Client, _ *struct{}) error {
 		return cli.Patch{Path: triggerPath(c.Name), Fields: mergepatch.Object{"disabled": disabled}}.Send(e, cl, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) {
+	}, func(t *aligned.Writer, _ struct{}) {
 		cli.Row(t, fmt.Sprintf("Trigger %s is %s.%s", c.Name, done, e.Did()))
 	})
 }

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"net/http"
 	"os"
-	"text/tabwriter"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/resource/tzdata"
+	"github.com/futago/futago/internal/text/aligned"
 )
 
 type TzdataCmd struct {
@@ -29,7 +29,7 @@ func (*tzdataShowCmd) Run(e *cli.Env) error {
 			(*out)["loaded"] = r.Version
 		}
 		return err
-	}, func(t *tabwriter.Writer, v map[string]string) {
+	}, func(t *aligned.Writer, v map[string]string) {
 		used, host := max(v["built_in"], v["loaded"]), v["host"]
 		if host > used {
 			host += " (newer: run futago tzdata load)"
@@ -52,5 +52,5 @@ func (c *tzdataLoadCmd) Run(e *cli.Env) error {
 	}
 	return cli.Call(e, func(cl *client.Client, _ *struct{}) error {
 		return cl.Do(e.Ctx, http.MethodPut, cli.ObjectPath(tzdata.Releases.Info, r.Name), cli.NewKey(), r, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { cli.Row(t, "Time zone rules "+r.Version+" are in use."+e.Did()) })
+	}, func(t *aligned.Writer, _ struct{}) { cli.Row(t, "Time zone rules "+r.Version+" are in use."+e.Did()) })
 }
