@@ -12,7 +12,6 @@ import (
 	"log/slog"
 	"os/exec"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -20,6 +19,7 @@ import (
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/evidence"
+	"github.com/futago/futago/internal/text/shorten"
 )
 
 // Managers is the way to them. Send returns nil when a manager has taken the request, an
@@ -355,7 +355,7 @@ const maxDetail = 1000
 
 // report repeats the result until a manager has committed it, or knows the run no more.
 func (x *run) report(ctx context.Context, res futago.RunResult) error {
-	res.Detail = strings.ToValidUTF8(res.Detail[:min(len(res.Detail), maxDetail)], "")
+	res.Detail = shorten.To(res.Detail, maxDetail)
 	for began := time.Now(); ; {
 		err := x.runs.o.Managers.Send(ctx, "/agent/v1/runs/end", res, nil)
 		switch code := futago.CodeOf(err); {

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/text/shorten"
 )
 
 // AuditPath is the REST path of the audit trail.
@@ -218,12 +219,7 @@ func (e *Entry) size() int {
 }
 
 func (e *Entry) truncate() {
-	cut := func(s string, n int) string {
-		if len(s) > n {
-			return strings.ToValidUTF8(s[:n], "") + "…"
-		}
-		return s
-	}
+	cut := shorten.Marked
 	if n := len(e.Changes); n > record.MaxWrites {
 		e.Changes, e.Detail = slices.Clone(e.Changes[:record.MaxWrites]), fmt.Sprintf("the first of %d changes", n)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/internal/text/compiled"
+	"github.com/futago/futago/internal/text/shorten"
 )
 
 // Limits of one result.
@@ -353,7 +354,7 @@ func Clip(s string, limit int) string {
 	if len(s) <= limit {
 		return s
 	}
-	return strings.Clone(strings.ToValidUTF8(s[:limit], ""))
+	return strings.Clone(shorten.To(s, limit))
 }
 
 // OneLine returns a device's text as one line of at most limit bytes.

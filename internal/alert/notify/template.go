@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/resource/tzdata/zone"
 	"github.com/futago/futago/internal/text/lazy"
+	"github.com/futago/futago/internal/text/shorten"
 )
 
 const (
@@ -211,5 +212,5 @@ func cut(s string, limit int) string {
 	if len(s) <= limit {
 		return s
 	}
-	return strings.ToValidUTF8(s[:limit-len("…")], "") + "…"
+	return shorten.To(s, limit-len("…")) + "…"
 }

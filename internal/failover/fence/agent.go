@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
+	"github.com/futago/futago/internal/text/shorten"
 )
 
 // Action is what an agent is asked to do.
@@ -109,7 +110,7 @@ func reason(output string) (last string) {
 }
 
 func brief(line string) string {
-	return strings.TrimSpace(strings.ToValidUTF8(line[:min(len(line), maxMessage)], ""))
+	return strings.TrimSpace(shorten.To(line, maxMessage))
 }
 
 type boundedOutput []byte

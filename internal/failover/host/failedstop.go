@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/host/observe"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 // stopInOrder stops a resource within its timeout, unless the lease demands force sooner.
@@ -76,10 +77,10 @@ func (g *group) force(ctx context.Context, m *member) error {
 		g.mu.Unlock()
 		g.h.changed()
 		if !blocked {
-			pause(ctx, forcePause)
+			sleep.For(ctx, forcePause)
 			continue
 		}
-		pause(ctx, min(groupdef.Pause(attempt), observe.Interval))
+		sleep.For(ctx, min(groupdef.Pause(attempt), observe.Interval))
 		if g.stopInOrder(ctx, m) == nil {
 			return nil
 		}

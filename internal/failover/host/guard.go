@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago/internal/failover/grant"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 // guardian keeps the guard running while groups do.
@@ -160,12 +161,12 @@ func guard(ctx context.Context, o *Options, j *journal) error {
 		patience := min(reaction, within/5)
 		now := o.Now().After(o.Slept())
 		if late := until.After(patience); now < late {
-			pause(ctx, min(late.Sub(now), reaction)) // a release or another group can bring that forward
+			sleep.For(ctx, min(late.Sub(now), reaction)) // a release or another group can bring that forward
 			continue
 		}
 		// Without a note nobody shows that he acts.
 		if t, err := j.tenure(); err == nil && locked(o.Dir, lockName) && t.Stopping > now.Before(patience) {
-			pause(ctx, patience/2)
+			sleep.For(ctx, patience/2)
 			continue
 		}
 		if err := takeOver(ctx, *o, log); err != nil {
@@ -174,16 +175,9 @@ func guard(ctx context.Context, o *Options, j *journal) error {
 				_ = o.reset("the managers are unreachable, and no process can stop the groups", until.After(within).Sub(now), log) // it says so
 			}
 		}
-		pause(ctx, lockPause)
+		sleep.For(ctx, lockPause)
 	}
 	return nil
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }
 
 // lockPause is the pause between two tries to take a journal over.
@@ -206,7 +200,7 @@ func takeOver(ctx context.Context, o Options, log *repeats) error {
 	o.Leader, o.Guard = nil, nil
 	h, err := New(o)
 	for end := o.Now().After(reaction); futago.CodeOf(err) == futago.CodeConflict && o.Now() < end; h, err = New(o) {
-		pause(ctx, lockPause)
+		sleep.For(ctx, lockPause)
 	}
 	if futago.CodeOf(err) == futago.CodeConflict {
 		return nil // another one was started meanwhile, and acts

@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/internal/failover/placement"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 // Leader is the way to the leader, see package report.
@@ -205,7 +206,7 @@ func (h *Host) Run(ctx context.Context) error {
 		h.workers.Go(func() { h.probePeer(ctx, p) })
 	}
 	if !h.idle() && h.guard.dismissOlder() {
-		pause(ctx, lockPause)
+		sleep.For(ctx, lockPause)
 		h.guard.keep(&h.workers)
 	}
 	if h.o.Leader != nil {
@@ -235,7 +236,7 @@ func (h *Host) Leave(ctx context.Context) error {
 		case gone, now.Sub(stopped) > farewellTime:
 			return nil
 		}
-		pause(ctx, lockPause)
+		sleep.For(ctx, lockPause)
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}

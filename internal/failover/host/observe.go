@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/failover/host/monitor/procs"
 	"github.com/futago/futago/internal/failover/host/observe"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 // observation is what is known of a started resource. The group's mu guards all but asking.
@@ -98,7 +99,7 @@ func awaitExit(ctx context.Context, pid int, limit time.Duration) {
 	if pid != 0 {
 		p, err := new(procs.Host).Follow(pid, cancel)
 		if errors.Is(err, os.ErrProcessDone) {
-			pause(wait, actingPause)
+			sleep.For(wait, actingPause)
 			return
 		}
 		if err == nil {
@@ -106,7 +107,7 @@ func awaitExit(ctx context.Context, pid int, limit time.Duration) {
 		}
 	}
 	<-wait.Done()
-	pause(ctx, exitSettles)
+	sleep.For(ctx, exitSettles)
 }
 
 // ask observes one resource now.

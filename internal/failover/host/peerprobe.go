@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 const (
@@ -22,7 +24,7 @@ type peerLink struct {
 // probePeer tries the way to the other host while a group may need it, so that a blocked port is found before then.
 func (h *Host) probePeer(ctx context.Context, p peer) {
 	renewable := func(group string) bool { return h.lease(group).Renewal > 0 }
-	for link := (peerLink{}); ctx.Err() == nil; pause(ctx, probeInterval) {
+	for link := (peerLink{}); ctx.Err() == nil; sleep.For(ctx, probeInterval) {
 		if slices.ContainsFunc(h.liveGroups(), renewable) {
 			_, err := p.AskPeer(ctx, nil)
 			link = link.after(err)

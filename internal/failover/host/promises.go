@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 const promisesName = "promises.json"
@@ -88,7 +89,7 @@ func (h *Host) servePeer(ctx context.Context, p peer) {
 	for ctx.Err() == nil {
 		if err := p.ServePeer(ctx, h.promise); err != nil {
 			h.again.error("cannot listen for the other host, so only a leader renews its leases", "err", err)
-			pause(ctx, time.Second)
+			sleep.For(ctx, time.Second)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/failover/placement"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 // A host that has lost the leader, and cannot stop its group, truly resets itself, and does so
@@ -96,7 +97,7 @@ func (l *planningLeader) hear(r futago.GroupReport) {
 // Report implements [Leader].
 func (l *planningLeader) Report(ctx context.Context, r futago.GroupReport) (futago.GroupOrders, controllerlink.Instant, error) {
 	sent := controllerlink.Now()
-	pause(ctx, 100*time.Millisecond)
+	sleep.For(ctx, 100*time.Millisecond)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.lost == r.Host {

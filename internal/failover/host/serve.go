@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/controller/notify"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/controllerlink"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 // Unit is the service that runs the groups.
@@ -46,7 +47,7 @@ func Serve(ctx context.Context, o Options, n notify.Notifier) error {
 			o.Logger.Warn("waiting for another process that is running or stopping this host's groups")
 			said = true
 		}
-		pause(ctx, lockPause)
+		sleep.For(ctx, lockPause)
 	}
 	if futago.CodeOf(err) == futago.CodeConflict {
 		return nil // it is stopped before it has begun

@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 const (
@@ -84,7 +85,7 @@ func (h *Host) keepStops(ctx context.Context) {
 		}
 		if err := h.stops.write(); err != nil {
 			h.again.error("cannot record which groups are stopped", "err", err)
-			pause(ctx, stopsRetry)
+			sleep.For(ctx, stopsRetry)
 			wake(h.stops.changed)
 		}
 	}

@@ -10,13 +10,14 @@ import (
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/host/resource"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 // run is the group's worker, until ctx ends.
 func (g *group) run(ctx context.Context) {
 	defer g.look.stop()
 	for g.h.guarding && g.h.spares(g.name) {
-		pause(ctx, lockPause)
+		sleep.For(ctx, lockPause)
 		if ctx.Err() != nil {
 			return
 		}

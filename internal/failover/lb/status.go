@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/shorten"
 )
 
 // Paths of the REST API.
@@ -141,4 +142,4 @@ func Findf(l Level, format string, args ...any) Finding {
 const maxText = 300
 
 // Clip shortens a message to fit a report.
-func Clip(s string) string { return strings.ToValidUTF8(s[:min(len(s), maxText)], "") }
+func Clip(s string) string { return shorten.To(s, maxText) }

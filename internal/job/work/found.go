@@ -3,11 +3,11 @@ package work
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/found"
 	"github.com/futago/futago/internal/text/credential"
+	"github.com/futago/futago/internal/text/shorten"
 )
 
 // A variable that a job finds in its output is an input of the jobs that use it. It is not known
@@ -89,7 +89,7 @@ func shownValue(name, value string) string {
 	case credential.Named(name):
 		return futago.Masked
 	case len(value) > found.ShortValue:
-		return strings.ToValidUTF8(value[:found.ShortValue], "") + "…"
+		return shorten.To(value, found.ShortValue) + "…"
 	}
 	return value
 }

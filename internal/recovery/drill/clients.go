@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 const (
@@ -37,7 +38,7 @@ func write(ctx context.Context, cfg client.Config, acked *marks) {
 			if futago.CodeOf(err) == futago.CodeNotFound {
 				acked.add(time.Now())
 			}
-			sleep(ctx, every)
+			sleep.For(ctx, every)
 			if futago.CodeOf(err) == futago.CodeUnavailable || futago.CodeOf(err) == futago.CodeUnknown {
 				break // with a fresh connection, as a person reloads a page
 			}
@@ -56,7 +57,7 @@ func writeFloating(ctx context.Context, cfg client.Config, address net.IP, acked
 		current, cancel := context.WithCancel(ctx)
 		writers.Go(func() { write(current, cfg, acked) })
 		for ctx.Err() == nil && isLocal(address) == here {
-			sleep(ctx, 2*every)
+			sleep.For(ctx, 2*every)
 		}
 		cancel()
 	}
@@ -68,11 +69,4 @@ func isLocal(address net.IP) bool {
 		n, ok := a.(*net.IPNet)
 		return ok && n.IP.Equal(address)
 	})
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 // Options say what is practised, and how the managers are reached.
@@ -102,7 +103,7 @@ func Run(ctx context.Context, o Options) (r Report, err error) {
 	if r.Switch, err = w.successor(ctx, r.Drill.Term); err != nil {
 		return r, err
 	}
-	sleep(ctx, after)
+	sleep.For(ctx, after)
 	if w.full(ctx) {
 		r.Redundant = futago.Duration(w.fullSince.Sub(ordered))
 	}
@@ -122,7 +123,7 @@ func Run(ctx context.Context, o Options) (r Report, err error) {
 	if r.Back = &back; err != nil {
 		return r, err
 	}
-	sleep(ctx, after)
+	sleep.For(ctx, after)
 	r.measureBack(ctx, w, ordered)
 	return r, ctx.Err()
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 // watcher is the clients of the service, and a look at both managers.
@@ -90,7 +91,7 @@ func await(ctx context.Context, limit time.Duration, f func() bool) bool {
 		if f() {
 			return true
 		}
-		sleep(ctx, 100*time.Millisecond)
+		sleep.For(ctx, 100*time.Millisecond)
 	}
 	return false
 }

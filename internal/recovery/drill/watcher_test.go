@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 func TestPauseIsMeasuredToItsEnd(t *testing.T) {
@@ -22,7 +23,7 @@ func TestPauseIsMeasuredToItsEnd(t *testing.T) {
 			address, start := &marks{}, time.Now()
 			w := &watcher{floating: map[string]*marks{"192.0.2.1": address}}
 			go func() {
-				for ; t.Context().Err() == nil; sleep(t.Context(), every) {
+				for ; t.Context().Err() == nil; sleep.For(t.Context(), every) {
 					w.writes.add(time.Now())
 					if time.Since(start) >= c.outage {
 						address.add(time.Now())

@@ -48,7 +48,7 @@ func secretFromFile(dir, path string) (string, error) {
 	if len(content) > maxSecretBytes {
 		return "", fmt.Errorf("the file %s exceeds the limit of %d KiB", path, maxSecretBytes>>10)
 	}
-	text, err := textfile.Decode(content)
+	text, err := textfile.Secret(content)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", path, err)
 	}

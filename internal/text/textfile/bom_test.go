@@ -22,3 +22,16 @@ func TestTrimBOM(t *testing.T) {
 		}
 	}
 }
+
+func TestSecretIsNeverGuessed(t *testing.T) {
+	for file, want := range map[string]string{
+		"pä上\r\n":               "pä上\n",
+		"\xff\xfep\x00\x0a\x4e": "p上",
+		"\x83p\x83X":            "",
+		"p\xe4ss":               "",
+	} {
+		if got, err := textfile.Secret([]byte(file)); got != want || (err != nil) != (want == "") {
+			t.Errorf("%q: got %q and %v, want %q", file, got, err, want)
+		}
+	}
+}

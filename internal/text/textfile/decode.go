@@ -7,31 +7,32 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/unicode"
-
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/charset"
 )
 
-// Decode returns a file as UTF-8 without a byte order mark and with \n as its line end. It
-// reads UTF-8, UTF-16, Shift_JIS, EUC-JP and Windows-1252, and refuses what it cannot decode.
-func Decode(b []byte) (string, error) {
-	if bytes.HasPrefix(b, []byte("PK\x03\x04")) || bytes.HasPrefix(b, []byte("\xd0\xcf\x11\xe0")) {
+// Decode returns a file as UTF-8 without a byte order mark and with \n as its line end. It reads UTF-8,
+// UTF-16 with a byte order mark, Shift_JIS, EUC-JP and Windows-1252, and refuses what it cannot decode.
+func Decode(file []byte) (string, error) {
+	if bytes.HasPrefix(file, []byte("PK\x03\x04")) || bytes.HasPrefix(file, []byte("\xd0\xcf\x11\xe0")) {
 		return "", futago.Errorf(futago.CodeInvalid, "the file is a workbook or an archive, not text").WithAction("save it as CSV UTF-8")
 	}
-	text, damage := string(b), "\x00\uFFFD"
-	utf16 := func(order unicode.Endianness) {
-		text, _ = unicode.UTF16(order, unicode.UseBOM).NewDecoder().String(text) // damage becomes U+FFFD
+	text := TrimBOM(file)
+	if isMarked := text != string(file); !isMarked && !utf8.Valid(file) {
+		// A file often has only a name or two that are not ASCII. General detectors misread those.
+		text, _ = charset.Decode(file, "")
 	}
-	switch {
-	case strings.HasPrefix(text, "\xff\xfe") || len(b) > 1 && b[1] == 0:
-		utf16(unicode.LittleEndian)
-	case strings.HasPrefix(text, "\xfe\xff") || len(b) > 1 && b[0] == 0:
-		utf16(unicode.BigEndian)
-	case utf8.Valid(b):
-		damage = "\x00"
-	case !strings.HasPrefix(text, "\ufeff"):
-		text, _ = charset.Decode(b, "")
+	return checked(file, text)
+}
+
+// Secret is [Decode] for a file with a password or a key, whose encoding must not be guessed.
+func Secret(file []byte) (string, error) { return checked(file, TrimBOM(file)) }
+
+// checked refuses a text that decoding has damaged, and unifies its line ends.
+func checked(file []byte, text string) (string, error) {
+	damage := "\x00"
+	if !utf8.Valid(file) {
+		damage += "\uFFFD" // it also matches invalid UTF-8
 	}
 	if i := strings.IndexAny(text, damage); i >= 0 {
 		return "", futago.Errorf(futago.CodeInvalid, "line %d: the text is in an unknown or mixed encoding", 1+strings.Count(text[:i], "\n")).

@@ -16,6 +16,7 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/atomicfile"
+	"github.com/futago/futago/internal/host/loglimit"
 )
 
 // DefaultListen is where a witness listens unless told otherwise.
@@ -32,7 +33,6 @@ const (
 	shutdownTimeout   = 5 * time.Second
 	defaultMaxConns   = 4096
 	maxClustersInMind = 4096
-	deniedLog         = 10 * time.Second // at most one line about wrong tokens in
 )
 
 // Config is what New needs.
@@ -76,7 +76,7 @@ type Server struct {
 	metricsHTTP *http.Server
 
 	grace  time.Duration // for requests under way at the end
-	denied *throttle
+	denied *loglimit.Log
 
 	closeOnce sync.Once
 	closeErr  error
@@ -105,7 +105,7 @@ func newServer(cfg Config, disk *atomicfile.Disk) (_ *Server, err error) {
 		cfg.Registry = prometheus.NewRegistry()
 	}
 	s := &Server{
-		cfg: cfg, disk: disk, clusters: make(map[string]*cluster), grace: shutdownTimeout, denied: &throttle{every: deniedLog},
+		cfg: cfg, disk: disk, clusters: make(map[string]*cluster), grace: shutdownTimeout, denied: loglimit.New(time.Now),
 		log: cfg.Logger.With(slog.String("component", "witness")),
 	}
 	s.met = newMetrics(func() int {

@@ -22,6 +22,7 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/text/shorten"
 )
 
 // maxThreads is for how many of a mail's alerts it names the earlier mail.
@@ -126,7 +127,7 @@ func originOf(ctx context.Context, replica *task.Replica, of *alert.Notice) orig
 			m.Agent = &monitoring.NoOptions{}
 		}
 		return func(n *alert.Notice) {
-			n.Description, n.Runbook = shorten(m.Description), m.Runbook
+			n.Description, n.Runbook = shorten.Marked(m.Description, alert.MaxRunbook), m.Runbook
 			m.Advise(n)
 		}
 	case alert.FromRule:
@@ -138,7 +139,7 @@ func originOf(ctx context.Context, replica *task.Replica, of *alert.Notice) orig
 			unit, _ = replica.Store.JobUnit(ctx, futago.JobID(of.Unit))
 		}
 		return func(n *alert.Notice) {
-			n.Runbook = shorten(unit.Runbook)
+			n.Runbook = shorten.Marked(unit.Runbook, alert.MaxRunbook)
 			if n.NeedsAction() && n.Runbook == "" {
 				n.Advice = alert.BuiltInAdvice(n.Name, n.Fact)
 			}
@@ -150,7 +151,7 @@ func originOf(ctx context.Context, replica *task.Replica, of *alert.Notice) orig
 
 // describeByRule also sums up a clearing event if the rule words its problem, because such events are unreadable as they come.
 func describeByRule(n *alert.Notice, rule *eventrule.Rule) {
-	n.Description, n.Runbook = shorten(rule.Description), rule.Runbook
+	n.Description, n.Runbook = shorten.Marked(rule.Description, alert.MaxRunbook), rule.Runbook
 	if n.NeedsAction() {
 		n.Advice = packs.Advice(rule)
 	}
@@ -167,12 +168,4 @@ func endedProblem(ctx context.Context, r record.Reader, id uint64) *futago.Fact 
 		return nil
 	}
 	return a.WorstProblem()
-}
-
-// shorten bounds a description, which a monitor does not limit, for messages of 200 alerts.
-func shorten(s string) string {
-	if len(s) > alert.MaxRunbook {
-		return strings.ToValidUTF8(s[:alert.MaxRunbook], "") + "…"
-	}
-	return s
 }

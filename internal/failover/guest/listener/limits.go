@@ -4,6 +4,8 @@ import (
 	"context"
 	"io"
 	"time"
+
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 const (
@@ -54,7 +56,7 @@ func (t *throttle) Read(p []byte) (n int, err error) {
 func (t *throttle) spend(cost int) {
 	t.spent += cost
 	if t.spent >= readBudget {
-		sleep(t.ctx, readPeriod-time.Since(t.start))
+		sleep.For(t.ctx, readPeriod-time.Since(t.start))
 		t.start, t.spent = time.Now(), 0
 	}
 }

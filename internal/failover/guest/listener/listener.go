@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/loglimit"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 const (
@@ -58,7 +59,7 @@ type plan struct {
 func Start(ctx context.Context, o Options) *Listener {
 	l := &Listener{o: o, life: ctx, news: make(chan struct{}, 1), sessions: map[string]*session{}, plans: map[string]*plan{}, watches: map[*Watch]bool{}}
 	l.tasks.Go(func() {
-		for l.scan(); sleep(ctx, interval); {
+		for l.scan(); sleep.For(ctx, interval); {
 			l.scan()
 		}
 		l.scanning.Lock() // a monitor's scan may still be adding a task
@@ -134,7 +135,7 @@ func (l *Listener) report(ctx context.Context) {
 			l.accept(&r, reply)
 		}
 		if err != nil || reply.Hold {
-			sleep(ctx, interval/2)
+			sleep.For(ctx, interval/2)
 		}
 	}
 }
@@ -178,15 +179,5 @@ func signal(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:
-	}
-}
-
-// sleep returns false if ctx is done first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/guest/wire"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 const (
@@ -82,18 +83,18 @@ func (s *session) run(life context.Context, stream io.ReadWriteCloser) {
 	var tasks sync.WaitGroup
 	tasks.Go(func() { s.request(ctx, stream) })
 	tasks.Go(func() {
-		for s.readConsole(ctx); sleep(ctx, interval); {
+		for s.readConsole(ctx); sleep.For(ctx, interval); {
 			s.readConsole(ctx)
 		}
 	})
 	tasks.Go(func() {
-		for again := true; again; again = sleep(ctx, interval) {
+		for again := true; again; again = sleep.For(ctx, interval) {
 			_ = s.l.o.Hypervisor.WatchState(ctx, s.name, s.hypervisorSays) // not every guest has this path
 			s.pollPause(ctx)
 		}
 	})
 	err := s.read(ctx, stream)
-	sleep(ctx, 20*time.Millisecond) // a panic that stopped the machine is still on the other sockets
+	sleep.For(ctx, 20*time.Millisecond) // a panic that stopped the machine is still on the other sockets
 	cancel()
 	tasks.Wait()
 	s.locked(func() {
@@ -115,7 +116,7 @@ func (s *session) request(ctx context.Context, w io.Writer) {
 		var r wire.Request
 		s.locked(func() { r.Set = s.due() })
 		err = json.NewEncoder(w).Encode(r)
-		sleep(ctx, readPeriod) // a guest can provoke requests
+		sleep.For(ctx, readPeriod) // a guest can provoke requests
 		select {
 		case <-tick.C:
 		case <-s.wake:

@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 // failurePause limits the rate of failed requests, because hundreds of nodes may be waiting for one election.
@@ -105,7 +106,7 @@ func (r *route) Ask(ctx context.Context, manager string, report *futago.GroupRep
 		reply = r.send(ctx, manager, in)
 	}
 	if reply.Err != nil && !reply.Refused {
-		sleep(ctx, failurePause)
+		sleep.For(ctx, failurePause)
 	}
 	return reply
 }
@@ -151,11 +152,4 @@ func machineID() string {
 		return ""
 	}
 	return digest(bytes.ToLower(uuid))
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/futago/futago/internal/text/shorten"
 )
 
 // outputTail keeps the end of a program's output.
@@ -52,5 +54,5 @@ func withLastLine(message, output string) string {
 		return message
 	}
 	line := output[strings.LastIndexByte(output, '\n')+1:]
-	return message + ": " + strings.ToValidUTF8(line[:min(len(line), 512)], "")
+	return message + ": " + shorten.To(line, 512)
 }

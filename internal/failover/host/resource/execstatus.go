@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/controller/supervise"
 	"github.com/futago/futago/internal/failover/host/observe"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/sleep"
 	"github.com/futago/futago/internal/text/unixscript"
 )
 
@@ -99,7 +100,7 @@ func (x *execution) awaitRunning(ctx context.Context) error {
 		if r.Condition == observe.Running {
 			break
 		}
-		if x.State().Problem != "" || !sleep(ctx, statusPoll) {
+		if x.State().Problem != "" || !sleep.For(ctx, statusPoll) {
 			return futago.Errorf(futago.CodeUnavailable, "%s", r.Detail).WithAction("%s", x.see())
 		}
 	}
@@ -111,7 +112,7 @@ func (x *execution) awaitRunning(ctx context.Context) error {
 func (x *execution) awaitStopped(ctx context.Context) error {
 	for began := time.Now(); ; {
 		err := x.confirmStopped(ctx)
-		if err == nil || time.Since(began) > busyTime || !sleep(ctx, statusPoll) {
+		if err == nil || time.Since(began) > busyTime || !sleep.For(ctx, statusPoll) {
 			return err
 		}
 	}
@@ -122,14 +123,4 @@ func (x *execution) confirmStopped(ctx context.Context) error {
 		return observe.ErrStillRuns
 	}
 	return nil
-}
-
-// sleep reports whether d has passed before ctx ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/failover/host/observe"
 	"github.com/futago/futago/internal/failover/unitgraph"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/sleep"
 )
 
 // unit is a unit of systemd, with its members and triggers; see [unitgraph.Family].
@@ -126,7 +127,7 @@ func (u *unit) awaitMembers(ctx context.Context) error {
 			return nil
 		}
 		member := unfinished[0]
-		if member["Job"] == "" || !sleep(ctx, jobPoll) {
+		if member["Job"] == "" || !sleep.For(ctx, jobPoll) {
 			return futago.Errorf(futago.CodeUnavailable, "%s did not start", member.Name()).WithAction("see journalctl -u %s on that host", member.Name())
 		}
 	}
@@ -200,7 +201,7 @@ func (u *unit) gone(ctx context.Context) error {
 			return err
 		}
 		err = remains(f)
-		if err == nil || !sleep(ctx, pause) {
+		if err == nil || !sleep.For(ctx, pause) {
 			return err
 		}
 	}

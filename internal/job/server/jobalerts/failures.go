@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/text/shorten"
 )
 
 const jobFailed = ledger.JobFailed
@@ -203,7 +204,7 @@ func fit(f *futago.Fact, room int) *futago.Fact {
 }
 
 func clip(text string, limit int) string {
-	return strings.ToValidUTF8(text[:min(len(text), limit)], "")
+	return shorten.To(text, limit)
 }
 
 // followFailure makes job-failed say what a record does: it is open exactly while the work is unfinished.
