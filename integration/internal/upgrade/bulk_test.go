@@ -40,10 +40,10 @@ func (s *site) sendBursts() (stop func() int) {
 	return stop
 }
 
-// Bursts become rows before the upgrade and blocks after it, while hosts restart and are killed.
+// No line of a burst is lost during an upgrade, while hosts restart and are killed.
 func TestBurstsAcrossUpgrade(t *testing.T) {
 	tier.Lab(t)
-	old, current := binaries(t, release.Second, "")
+	old, current := binaries(t, release.Latest, "")
 	s := newSite(t, old)
 	for m, host := range s.hosts {
 		s.write(m+".toml", strings.Replace(s.read(m+".toml"), `tcp = ""`, `tcp = "`+host+`:5514"`, 1))

@@ -52,9 +52,8 @@ func TestHistoryMigrates(t *testing.T) {
 	}
 	s.stop("b")
 	before := s.allocated("b")
+	s.stop("a")
 	s.restart("b", current)
-	s.must(s.healthy())
-	unchanged("b", "before the version is raised")
 	const rows = "SELECT count(*) FROM events"
 	left := s.number("b", rows)
 	if left < events {

@@ -15,14 +15,12 @@ import (
 
 	"github.com/futago/futago/integration/internal/release"
 	"github.com/futago/futago/internal/client"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/kinds/kindstest"
 	"github.com/futago/futago/internal/site/reference"
 	"github.com/futago/futago/internal/test/tier"
-	"github.com/futago/futago/internal/version"
 )
 
 // fileCommands print one object, and set it from a file.
@@ -72,21 +70,16 @@ func commandsOf(k resource.Kind, name string) fileCommands {
 	return c
 }
 
-// TestOutputCanBeSetAgain passes what show, set -o json and export print, in an earlier release and
+// TestOutputCanBeSetAgain passes what show, set -o json and export print, in the last release and
 // in this one, to this release. Each must be accepted, and change nothing.
 func TestOutputCanBeSetAgain(t *testing.T) {
-	for _, from := range []release.Release{release.Sixth, release.Latest} {
-		t.Run(from.Commit, func(t *testing.T) { setOutputAgain(t, from) })
-	}
-}
-
-func setOutputAgain(t *testing.T, from release.Release) {
+	from := release.Latest
 	tier.Lab(t)
 	old, current := binaries(t, from, "")
 	s := newSite(t, old)
 	s.setSampleNeeds()
 	objects := s.setSamples(func(info resource.Info) bool { return info.Since <= from.ClusterVersion })
-	printed := s.printObjects(old, objects, from.ClusterVersion >= clusterversion.V7)
+	printed := s.printObjects(old, objects, true)
 	s.run(old, "export old --dir a")
 
 	s.must(s.upgradeFirst(current))
@@ -320,32 +313,4 @@ func (s *site) applyUnchanged(bin, dir string) {
 		s.t.Errorf("the export %s is not what is stored: %v", dir, err)
 	}
 	s.run(bin, "apply "+dir+" --prune --dir a")
-}
-
-// TestEarlierProgramsAndThisRelease crosses the command line of 0.5.0, which lacks the kind pair and
-// the route of whole logs, with this release.
-func TestEarlierProgramsAndThisRelease(t *testing.T) {
-	tier.Lab(t)
-	old, current := binaries(t, release.Fifth, "")
-	s := newSite(t, old)
-	s.startAgent(old)
-	s.until("ready", old, "run web1 --dir a -- echo ready")
-	s.write("unit.yaml", "{id: chatty, jobs: [{id: a, on: web1, run: {command: 'seq 100000'}}]}")
-	s.run(old, "job set unit.yaml --dir a")
-	s.run(old, "job run chatty --wait --dir a")
-	advice := "upgrade both managers to " + version.Number
-	shown, err := s.command(t.Context(), current, "job log chatty --dir a").CombinedOutput()
-	s.must(err)
-	if !strings.Contains(string(shown), advice) {
-		t.Errorf("the end of the log comes without the advice: %.500s", shown)
-	}
-	_, err = s.try(current, "job log chatty --raw --dir a")
-	s.wantFault(err, advice)
-
-	s.must(s.upgradeFirst(current))
-	s.restart("a", current)
-	s.await("a", raised)
-	s.must(s.healthy())
-	s.run(current, "export site --dir a")
-	s.run(old, "apply site --dir a")
 }

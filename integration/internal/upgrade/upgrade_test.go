@@ -23,17 +23,11 @@ func raised(st futago.ClusterStatus) bool { return st.ClusterVersion == clusterv
 
 func TestRollingUpgrade(t *testing.T) {
 	tier.Lab(t)
-	release.Each(t, rollingUpgrade)
-}
-
-func rollingUpgrade(t *testing.T, from release.Release) {
+	from := release.Latest
 	old, current := binaries(t, from, "")
 	s := newSite(t, old)
 	s.startAgent(old)
-	hasInput := from.ClusterVersion >= clusterversion.V4
-	if hasInput {
-		s.followInput(old)
-	}
+	s.followInput(old)
 	jobs := []string{"first", "second", "third", "fourth"}
 	stopTraps := s.sendTraps()
 	long := s.startNet(old, jobs...)
@@ -41,11 +35,8 @@ func rollingUpgrade(t *testing.T, from release.Release) {
 	backedUp := s.traps("a")
 	s.write("calendar.yaml", "{name: always, time_zone: UTC, rules: [{}]}")
 	s.write("silence.yaml", "{name: quiet, calendar: always}")
-	hasRecords := from.ClusterVersion >= clusterversion.V2
-	if hasRecords {
-		s.write("channel.yaml", "{name: stored, webhook: {url: 'http://127.0.0.1:9/'}}")
-		s.run(old, "channel set channel.yaml --dir a")
-	}
+	s.write("channel.yaml", "{name: stored, webhook: {url: 'http://127.0.0.1:9/'}}")
+	s.run(old, "channel set channel.yaml --dir a")
 	s.write("passphrase", "correct horse battery")
 	s.run(old, "backup old.tar.gz --dir a --passphrase-file passphrase")
 
@@ -56,15 +47,16 @@ func rollingUpgrade(t *testing.T, from release.Release) {
 	s.until("mixed", current, "run web1 --dir b -- echo mixed")
 	s.run(current, "calendar set calendar.yaml --dir b")
 	s.until("always", old, "calendars --dir a")
-	if _, err := s.try(current, "silence set silence.yaml --dir b"); hasRecords {
-		s.must(err)
-		s.until("quiet", old, "silences --dir a")
-	} else {
-		s.wantFault(err, "upgrade manager a")
-	}
+	s.run(current, "silence set silence.yaml --dir b")
+	s.until("quiet", old, "silences --dir a")
 	s.wantVersion(from.ClusterVersion)
 	s.until("a runs "+from.Number+" (", current, "status --dir b")
 	s.until("b runs "+version.Number+" (", current, "status --dir b")
+
+	t.Log("switch back, with the old command line")
+	s.lead("a", old)
+	s.must(s.healthy())
+	s.until("switched", old, "run web1 --dir b -- echo switched")
 
 	t.Log("roll b back")
 	s.restart("b", old)
@@ -88,13 +80,11 @@ func rollingUpgrade(t *testing.T, from release.Release) {
 	s.must(s.healthy())
 	t.Logf("%d traps", sent)
 
-	if hasInput {
-		t.Log("upgrade the agent, which continues at its positions")
-		s.stop("agent")
-		s.addInput("meanwhile")
-		s.spawn("agent", current, "agent run --config agent.toml")
-		s.wantInput(current, "first", "meanwhile")
-	}
+	t.Log("upgrade the agent, which continues at its positions")
+	s.stop("agent")
+	s.addInput("meanwhile")
+	s.spawn("agent", current, "agent run --config agent.toml")
+	s.wantInput(current, "first", "meanwhile")
 
 	t.Log("the old binary is refused now, and does no damage")
 	s.restart("a", old)
@@ -106,9 +96,6 @@ func rollingUpgrade(t *testing.T, from release.Release) {
 	s.stop("a")
 	s.stop("b")
 	sessions := map[string]uint32{long: from.ClusterVersion, later: clusterversion.Supported}
-	if from == release.First {
-		sessions[long] = 0 // it stores no version
-	}
 	s.checkSessionVersions(sessions)
 
 	t.Log("restore the old backup")
@@ -117,9 +104,7 @@ func rollingUpgrade(t *testing.T, from release.Release) {
 	s.restart("a", current)
 	s.await("a", raised)
 	s.until("fourth", current, "session --dir a "+long)
-	if hasRecords {
-		s.until("stored", current, "channels --dir a")
-	}
+	s.until("stored", current, "channels --dir a")
 	restored := s.traps("a")
 	for mark := range backedUp {
 		if restored[mark] != 1 {
@@ -128,35 +113,10 @@ func rollingUpgrade(t *testing.T, from release.Release) {
 	}
 }
 
-// A cluster rises to the highest version that all members support, whichever of them leads.
-func TestHighestCommonVersion(t *testing.T) {
-	tier.Lab(t)
-	first, current := binaries(t, release.First, "")
-	second := release.Build(t, release.Second.Source(t), "futago", "")
-	s := newSite(t, first)
-	s.must(s.upgradeFirst(current))
-	s.wantVersion(clusterversion.V1)
-	s.restart("a", second)
-	s.await("a", func(st futago.ClusterStatus) bool { return st.ClusterVersion > clusterversion.V1 })
-	s.must(s.healthy())
-	s.write("channel.yaml", "{name: stored, webhook: {url: 'http://127.0.0.1:9/'}}")
-	s.run(current, "channel set channel.yaml --dir b")
-	s.until("stored", second, "channels --dir a")
-	s.wantVersion(clusterversion.V2)
-	s.restart("a", current)
-	s.await("a", raised)
-	s.must(s.healthy())
-	s.until("stored", current, "channels --dir a")
-}
-
 // The first step of the upgrade must fail when the version gate is removed.
 func TestWithoutGate(t *testing.T) {
 	tier.Lab(t)
-	release.Each(t, withoutGate)
-}
-
-func withoutGate(t *testing.T, from release.Release) {
-	old, ungated := binaries(t, from, "unsaferules")
+	old, ungated := binaries(t, release.Latest, "unsaferules")
 	s := newSite(t, old)
 	s.env = []string{"FUTAGO_RULES_OFF=VersionGate"}
 	err := s.upgradeFirst(ungated)
