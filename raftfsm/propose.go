@@ -136,6 +136,11 @@ var errClosed = errors.New("this member is stopping")
 // goroutine keep their order. Whoever waits for the outcome heeds n.closed too,
 // see quiesce. When there is an outcome, then, unless nil, is called with it.
 func (n *Node) submitLocal(data []byte, then func(*localFuture)) *localFuture {
+	return n.submit(data, n.acting.Load(), then)
+}
+
+// submit gives an entry to the library, if this member may write.
+func (n *Node) submit(data []byte, mayWrite bool, then func(*localFuture)) *localFuture {
 	f := &localFuture{done: make(chan struct{})}
 	finish := func() {
 		close(f.done)
@@ -145,7 +150,7 @@ func (n *Node) submitLocal(data []byte, then func(*localFuture)) *localFuture {
 	}
 	n.gate.RLock()
 	defer n.gate.RUnlock()
-	if n.closing || !n.acting.Load() {
+	if n.closing || !mayWrite {
 		f.err = futago.Errorf(futago.CodeNotLeader, "member %s does not act as leader", n.member)
 		finish()
 		return f

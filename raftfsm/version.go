@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/sleep"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
@@ -34,18 +35,28 @@ func (n *Node) admit(ctx context.Context, p command.Proposal) error {
 // raiseToFloor brings the data of an earlier release to [clusterversion.Floor], before this member acts
 // as the leader of term. Its manager has opened the replica only after every member proved to support that.
 func (n *Node) raiseToFloor(ctx context.Context, term uint64) bool {
+	if n.machine.Version() >= clusterversion.Floor {
+		return true
+	}
+	p := command.Of(entry.RaiseVersion{To: clusterversion.Floor})
+	n.stamp(p)
+	data, err := command.Encode(p)
+	if err != nil {
+		n.log.Error("cluster version not raised", "err", err)
+		return false
+	}
 	for n.machine.Version() < clusterversion.Floor {
-		if ctx.Err() != nil || !n.leadsIn(term) {
+		if !n.leadsIn(term) {
 			return false
 		}
-		p := command.Of(entry.RaiseVersion{To: clusterversion.Floor})
-		n.stamp(p)
-		attempt, cancel := context.WithTimeout(ctx, versionInterval)
-		if _, err := n.propose(attempt, p); err != nil {
-			n.log.Warn("cluster version not raised", "err", err)
-			<-attempt.Done()
+		select {
+		case <-n.submit(data, true, nil).done:
+		case <-ctx.Done():
+			return false
 		}
-		cancel()
+		if !sleep.For(ctx, retryPause) {
+			return false
+		}
 	}
 	return true
 }

@@ -33,8 +33,6 @@ type fileCommands struct {
 	export string
 	// showsTable is true if show prints no YAML by default.
 	showsTable bool
-	// setPrints is false if the last release prints no object after it has set one.
-	setPrints bool
 	// hasFlags is true if set also takes a name. The last release reads no such object from a file.
 	hasFlags bool
 }
@@ -50,20 +48,17 @@ var withoutFiles = map[string]string{
 
 // commandsOf expects show and set of any kind that it does not know.
 func commandsOf(k resource.Kind, name string) fileCommands {
-	c := fileCommands{noun: reference.Topic(k.Describe()), name: name, setPrints: true}
+	c := fileCommands{noun: reference.Topic(k.Describe()), name: name}
 	switch k.Describe().Plural {
 	case "nodes", "scopes":
 		c.showsTable = true
-		c.setPrints = false
 		c.hasFlags = true
 	case "settings/intake":
-		return fileCommands{noun: "settings", setPrints: true, showsTable: true}
+		return fileCommands{noun: "settings", showsTable: true}
 	case "settings/registration":
-		return fileCommands{noun: "repository rules", setPrints: true}
+		return fileCommands{noun: "repository rules"}
 	case "groups":
 		return fileCommands{noun: "group", name: name, export: "group export " + name, showsTable: true}
-	case "jobs", "triggers":
-		c.setPrints = false
 	case "oidc-providers":
 		c.noun = "oidc"
 	}
@@ -79,7 +74,7 @@ func TestOutputCanBeSetAgain(t *testing.T) {
 	s := newSite(t, old)
 	s.setSampleNeeds()
 	objects := s.setSamples(func(info resource.Info) bool { return info.Since <= from.ClusterVersion })
-	printed := s.printObjects(old, objects, true)
+	printed := s.printObjects(old, objects)
 	s.run(old, "export old --dir a")
 
 	s.must(s.upgradeFirst(current))
@@ -96,7 +91,7 @@ func TestOutputCanBeSetAgain(t *testing.T) {
 	if len(objects)+len(withoutFiles) != len(kinds.All) {
 		t.Errorf("%d kinds have a sample and %d have no files, but there are %d", len(objects), len(withoutFiles), len(kinds.All))
 	}
-	for _, p := range s.printObjects(current, objects, true) {
+	for _, p := range s.printObjects(current, objects) {
 		s.setUnchanged(current, p)
 	}
 	s.run(current, "export new --dir a")
@@ -194,9 +189,8 @@ type printedObject struct {
 	onlyReport bool
 }
 
-// printObjects returns every form in which a program prints each object. Before 0.7.0, set printed
-// only a report for most kinds, so printsObjects is false for those programs.
-func (s *site) printObjects(bin string, objects []storedSample, printsObjects bool) (printed []printedObject) {
+// printObjects returns every form in which a program prints each object.
+func (s *site) printObjects(bin string, objects []storedSample) (printed []printedObject) {
 	for _, o := range objects {
 		keep := func(command string, onlyReport bool) string {
 			text, err := s.try(bin, command+" --dir a")
@@ -220,12 +214,9 @@ func (s *site) printObjects(bin string, objects []storedSample, printsObjects bo
 				keep(o.export+format, false)
 			}
 			s.write("shown.json", s.run(bin, cmp.Or(o.export, show)+" -o json --dir a"))
-			onlyReport := !printsObjects && !o.setPrints
-			if printsObjects || !o.hasFlags {
-				keep(o.noun+" set shown.json"+format, onlyReport)
-			}
+			keep(o.noun+" set shown.json"+format, false)
 			if o.hasFlags {
-				keep(o.noun+" set "+o.name+format, onlyReport)
+				keep(o.noun+" set "+o.name+format, false)
 				keep(o.noun+" set "+o.name+" --dry-run"+format, true)
 			}
 		}

@@ -70,6 +70,9 @@ func (f *Facts) manager() Plan {
 		}
 		return f.anew(clusterfact.WithoutAdvice(f.Detail, f.DetailFact))
 	case string(futago.CodeIncompatible):
+		if fact.Find(f.DetailFact, clusterfact.BelowFloor) != nil {
+			return f.belowFloor()
+		}
 		return Plan{Pattern: Newer, Found: detail, Person: "Install the version of Futago that the other host has."}
 	case string(futago.CodeStorageFull):
 		return Plan{Pattern: Full, Found: detail, Passes: true, Person: "Free space on the file system of " + f.Dir + ": the manager resumes automatically."}

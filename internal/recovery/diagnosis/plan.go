@@ -40,6 +40,7 @@ const (
 	Empty       Pattern = "empty"          // the data directory is lost
 	Damaged     Pattern = "damaged"        // it is of no more use
 	Newer       Pattern = "newer"          // it needs a newer version
+	Older       Pattern = "older"          // its data is from before the last release
 	Full        Pattern = "storage-full"   //
 	Replaced    Pattern = "replaced"       // another host has joined in its place
 	Behind      Pattern = "catching-up"    // this manager or the other one was away
