@@ -16,6 +16,7 @@ import (
 
 	"github.com/futago/futago/agent/watch"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/test/tier"
 )
 
@@ -44,10 +45,11 @@ func (m *managers) take(in any) (bool, error) {
 	if err != nil {
 		return true, err
 	}
-	var f futago.FileFound
-	if err := json.Unmarshal(b, &f); err != nil {
+	var r consumed.Report
+	if err := json.Unmarshal(b, &r); err != nil || r.Found == nil {
 		return true, err
 	}
+	f := *r.Found
 	if f.Age < 0 || f.Age.D() > time.Hour {
 		return true, fmt.Errorf("it is %s old", f.Age.D())
 	}
@@ -57,8 +59,8 @@ func (m *managers) take(in any) (bool, error) {
 
 // Send implements [watch.Managers].
 func (m *managers) Send(ctx context.Context, path string, in, _ any) error {
-	if path != "/agent/v1/found" { // as before 0.5.0
-		return futago.Errorf(futago.CodeNotFound, "there is no %s", path)
+	if path != consumed.ReportPath { // it keeps no record
+		return nil
 	}
 	for {
 		if taken, err := m.take(in); taken {

@@ -76,7 +76,7 @@ func (x *watcher) claim(ctx context.Context) <-chan time.Time {
 	}
 	var rec consumed.Record
 	err := x.o.Managers.Send(ctx, consumed.ClaimPath, claim, &rec)
-	if err == nil || futago.CodeOf(err) == futago.CodeNotFound {
+	if err == nil {
 		err = x.adopt(rec)
 	}
 	if err != nil {
@@ -171,7 +171,7 @@ type fileReport struct {
 func (x *watcher) reportFile(ctx context.Context, f found) error {
 	r := fileReport{Found: (*report)(&f), Replaced: &overtaken{x, f}}
 	r.Files = map[string]consumed.File{f.Path: f.stamp().with(f.Identity)}
-	return x.orLegacy(ctx, f, x.commit(ctx, r))
+	return x.commit(ctx, r)
 }
 
 // commit sends a report, and applies it to the view of the record.

@@ -19,6 +19,7 @@ var BuiltIn = []string{
 	"agent-clock",
 	"agent-conflict",
 	"agent-connection",
+	"agent-outdated",
 	"archive-failed",
 	"backup-failed",
 	CalendarExpiry,

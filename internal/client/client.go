@@ -20,7 +20,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
@@ -314,7 +313,6 @@ func problem(res *http.Response) error {
 			p.Detail, p.Action = prometheus.Error, "select fewer series, or use a shorter range or a longer step"
 		}
 	}
-	p.Fact = clusterfact.OfProblem(p.Code, p.Detail, p.Fact)
 	return p
 }
 

@@ -110,7 +110,7 @@ func setParts(f *futago.Fact, name string, parts []*futago.Fact) {
 // asWritten is the argument that holds the sentence of a fact from an earlier release.
 const asWritten = "as_written"
 
-// Recorded is [Kind.New] for a legacy.go, which has recognised the kind in an earlier release's
+// Recorded is [Kind.New] for a decoder that has recognised the kind in an earlier release's
 // text. The fact keeps that text in every language, so it needs only the leading values that programs read.
 func (k *Kind) Recorded(text string, values ...any) *futago.Fact {
 	f := k.New(values...)

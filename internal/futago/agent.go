@@ -221,7 +221,7 @@ type RunReceipt struct {
 type RunGrant struct {
 	Granted bool   `json:"granted"`
 	Reason  string `json:"reason,omitempty"` // when it is not
-	// Receipt is zero below cluster version 7.
+	// Receipt is zero if the leader could not read the run.
 	Receipt RunReceipt `json:"receipt,omitzero"`
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -137,19 +136,6 @@ type groupOCF struct {
 	Interval Duration `json:"interval,omitempty"`
 	// Timeout limits a monitor action: 1s to 1h, by default what the agent advises.
 	Timeout Duration `json:"timeout,omitzero"`
-}
-
-// MinVersion returns the cluster version that knows the agent's spelling and parameters.
-func (o groupOCF) MinVersion() uint32 {
-	for _, name := range []string{"OCF_CHECK_LEVEL", "trace_ra", "trace_file", "trace_dir"} {
-		if o.Params[name] != "" {
-			return 6
-		}
-	}
-	if strings.Count(o.Agent, ":") > 1 {
-		return 6
-	}
-	return 5
 }
 
 // groupDRBD is a mirror: a DRBD resource that is primary where the group runs.
@@ -354,14 +340,6 @@ const (
 
 // finalNoRetry is FinalNone without the retries.
 const finalNoRetry GroupFinal = "none"
-
-// MinVersion returns the cluster version that introduced the action.
-func (f GroupFinal) MinVersion() uint32 {
-	if f == finalNoRetry {
-		return 5
-	}
-	return 1
-}
 
 // MonitorResource fails when a resource is not as it was started: a floating address that is
 // gone or that another host has too, a file system that is not mounted any more, a virtual

@@ -1,7 +1,6 @@
 package futago
 
 import (
-	"slices"
 	"time"
 )
 
@@ -92,14 +91,6 @@ type Job struct {
 	// Undoes names the job or net whose effect this clean-up reverses. A retry of a job that the
 	// clean-up has followed repeats both.
 	Undoes JobID `json:"undoes,omitzero"`
-}
-
-// MinVersion returns the cluster version that knows all that the job notifies.
-func (j Job) MinVersion() uint32 {
-	if slices.Contains(j.Notify, "output") {
-		return 8
-	}
-	return 1
 }
 
 // DefaultJobStart is how long a run waits for an agent to start it.
@@ -215,14 +206,6 @@ type JobVariable struct {
 	Pattern string `json:"pattern,omitempty"`
 	// PerNode gives each node the value that Job has found on that node.
 	PerNode bool `json:"per_node,omitzero"`
-}
-
-// MinVersion returns the cluster version that knows the variable's source for its type.
-func (v JobVariable) MinVersion() uint32 {
-	if v.Job != "" && v.Type == JobTypeSecret {
-		return 8
-	}
-	return 1
 }
 
 // JobType is what can be answered to a question.

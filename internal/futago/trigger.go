@@ -35,14 +35,6 @@ type Trigger struct {
 	Revision uint64 `json:"revision,omitempty"`
 }
 
-// MinVersion returns the cluster version that knows the trigger's IfBusy.
-func (t Trigger) MinVersion() uint32 {
-	if t.IfBusy == "skip" {
-		return 8
-	}
-	return 1
-}
-
 // Defaults of a trigger.
 const (
 	DefaultTriggerLate = Duration(10 * time.Minute)

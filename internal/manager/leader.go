@@ -88,10 +88,12 @@ func (m *Manager) taskHost(reign raftfsm.Reign) term.Host {
 	}
 	h.ClusterAlerts = clusteralerts.Runner{
 		Status: m.status, PeerLost: m.fence.Lost,
-		Conflicts:   func() (map[futago.FacilityID]string, bool) { return m.agents.Conflicts() },
-		AgentClocks: func() map[string]time.Duration { return m.agents.Skews() },
+		Conflicts:      func() (map[futago.FacilityID]string, bool) { return m.agents.Conflicts() },
+		OutdatedAgents: func() ([]string, bool) { return m.agents.Outdated() },
+		AgentClocks:    func() map[string]time.Duration { return m.agents.Skews() },
 	}
 	h.JobAlerts = jobalerts.Runner{
+		WatchesFiles: func(n futago.FacilityID) bool { return m.agents.WatchesFiles(n) },
 		Connected: func(node futago.FacilityID) bool {
 			p := agents.Presence(node)
 			return p.Connected && p.Doubt == ""

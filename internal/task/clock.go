@@ -34,10 +34,8 @@ func (e Env) ReviewClock(ctx context.Context) {
 
 // StoreClock is the leader task that keeps the log's time current.
 func (e Env) StoreClock(ctx context.Context) {
-	e.Loop(ctx, "confirmed time", func(ctx context.Context, r *Replica) (err error) {
-		if r.writesRecords() {
-			err = e.Clock.Store(ctx, e.RecordLog(r), r.Machine.Applied().NextEvent)
-		}
+	e.Loop(ctx, "confirmed time", func(ctx context.Context, r *Replica) error {
+		err := e.Clock.Store(ctx, e.RecordLog(r), r.Machine.Applied().NextEvent)
 		Sleep(ctx, clock.ReviewInterval)
 		return err
 	})

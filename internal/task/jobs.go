@@ -40,9 +40,6 @@ func (j Jobs) of(o *futago.RunOrder) Job {
 }
 
 func (j Jobs) serve(ctx context.Context, replica *Replica) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	commits := replica.Machine.Subscribe(4096)
 	defer commits.Close()
 	var workers sync.WaitGroup

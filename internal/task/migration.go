@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -25,4 +26,25 @@ type Migrating struct {
 	Env     Env
 	Replica *Replica
 	Keys    resource.Keys
+}
+
+// DeleteAll deletes the documents of a class.
+func (m Migrating) DeleteAll(ctx context.Context, class string) error {
+	log := m.Env.RecordLog(m.Replica)
+	for {
+		b, err := record.Begin(ctx, log, "migration")
+		if err != nil {
+			return err
+		}
+		docs, err := log.Scan(ctx, class, record.Range{Limit: record.MaxWrites})
+		if len(docs) == 0 || err != nil {
+			return err
+		}
+		for _, d := range docs {
+			b.Writes = append(b.Writes, record.Doc{Class: class, Name: d.Name})
+		}
+		if err := log.Write(ctx, b); err != nil {
+			return err
+		}
+	}
 }

@@ -47,9 +47,6 @@ func (l recordLog) Write(ctx context.Context, b record.Batch) error {
 
 // Announce records from when a history will be complete. It precedes the deletion.
 func (e Env) Announce(ctx context.Context, r *Replica, d retention.Deletion) error {
-	if !r.writesRecords() {
-		return nil
-	}
 	now := e.Now()
 	if d.Through.After(now) { // a wrong clock dated the entries
 		d.Through = now

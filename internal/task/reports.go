@@ -42,9 +42,8 @@ func (r *Replica) Reports(ctx context.Context, reader string) (*Reports, error) 
 	if err != nil {
 		return nil, err
 	}
-	shared, foundShared, err := sharedCursor(ctx, r)
-	c := &Reports{replica: r, reader: reader, at: max(own, shared), stored: own, unsaved: !found}
-	if err == nil && !found && !foundShared {
+	c := &Reports{replica: r, reader: reader, at: own, stored: own, unsaved: !found}
+	if !found {
 		c.at, err = r.beforeRecentReports(ctx)
 	}
 	return c, err
@@ -85,7 +84,6 @@ func (c *Reports) Read(ctx context.Context, preview func([]futago.Event), handle
 			if handled, err := handle(e); !handled || err != nil {
 				return err
 			}
-			c.unsaved = c.unsaved || earlierReleaseMayLead(c.replica)
 		}
 		c.at = e.ID
 	}

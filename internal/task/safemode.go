@@ -27,7 +27,7 @@ func (e Env) SyncSafeMode(ctx context.Context) {
 		}
 		// A standby may lag, but then its batch names an old step or the leader corrects it.
 		leader, known := r.Raft.Leader()
-		if now := objects.Revision(r); known && r.writesRecords() && (e.Guard.Pending() || leader == e.Member && now != checked) {
+		if now := objects.Revision(r); known && (e.Guard.Pending() || leader == e.Member && now != checked) {
 			switch err := e.Guard.Store(ctx, e.RecordLog(r)); {
 			case err == nil:
 				checked = now

@@ -91,7 +91,7 @@ func (w *Watch) engine(socket string) *engine {
 	if w.engines == nil {
 		w.stored, _ = os.ReadFile(w.path()) // there is none at first
 		if json.Unmarshal(w.stored, &w.engines) != nil || w.engines == nil {
-			w.engines = legacyEngines(w.dir)
+			w.engines = readContainerHistories(w.dir)
 		}
 	}
 	e := cmp.Or(w.engines[socket], &engine{})

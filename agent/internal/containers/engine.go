@@ -20,8 +20,8 @@ type engine struct {
 	Services map[string]*service `json:"services,omitempty"`
 	// Cursor is the time of the latest event. It is zero until the runtime is first followed.
 	Cursor time.Time `json:"cursor,omitzero"`
-	// Legacy has what an earlier release knew, by container ID, until the first check.
-	Legacy map[string]legacyHistory `json:"legacy,omitempty"`
+	// Unassigned has what an earlier release knew, by container ID, until the first check.
+	Unassigned map[string]containerHistory `json:"legacy,omitempty"`
 
 	followed bool
 }
@@ -99,7 +99,7 @@ func (e *engine) beginCheck() (known map[string]bool) {
 	for name, s := range e.Services {
 		known[name], s.changed = true, false
 	}
-	for id := range e.Legacy {
+	for id := range e.Unassigned {
 		known[id] = true
 	}
 	return known
@@ -107,7 +107,7 @@ func (e *engine) beginCheck() (known map[string]bool) {
 
 // judge takes what a check has read. It returns an item for the runtime, and one for each service that runs or has failed.
 func (e *engine) judge(found *survey, now time.Time) monitoring.Result {
-	e.adoptLegacy(found)
+	e.adoptHistories(found)
 	for name, seen := range found.newest {
 		e.service(name, seen.swarm)
 	}

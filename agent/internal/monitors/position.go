@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/agent/internal/logtail"
-	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -52,7 +51,7 @@ func (p *position) claim(ctx context.Context) error {
 	defer cancel()
 	var progress monitoring.LogProgress
 	err := p.w.m.managers.Send(ctx, monitoring.LogClaimPath, monitoring.LogClaim{Monitor: p.w.Monitor, Node: p.w.Node, LogReader: p.reader()}, &progress)
-	if err != nil && futago.CodeOf(err) != futago.CodeNotFound { // which managers before 0.5.0 answer
+	if err != nil {
 		p.failures++
 		// With an epoch, the leader can drop what another host reads too.
 		findsOnlyTheEnd := p.state.Changed.IsZero() && !p.w.Check.Log.FromStart

@@ -165,6 +165,18 @@ var (
 		English:  "the agent was removed",
 		Japanese: "エージェントが削除されました",
 	})
+	AgentsUnsupported = fact.Declare(fact.Kind{
+		Code: "agents-unsupported", Params: "count agents",
+		English:        "agents from before 0.8.0 cannot do all their work ({count}): {agents}",
+		Advice:         "upgrade them with futago agent upgrade",
+		Japanese:       "0.8.0 より前のエージェントは一部の処理を実行できません（{count} 台）: {agents}",
+		JapaneseAdvice: "futago agent upgrade でアップグレードしてください",
+	})
+	AgentsCurrent = fact.Declare(fact.Kind{
+		Code:     "agents-current",
+		English:  "no agent from before 0.8.0 has reported to this leader",
+		Japanese: "このリーダーに接続した 0.8.0 より前のエージェントはありません",
+	})
 	OneAgent = fact.Declare(fact.Kind{
 		Code:     "one-agent",
 		English:  "the node no longer has several agents",

@@ -3,6 +3,8 @@
 package clusterfact
 
 import (
+	"strings"
+
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/futago"
 )
@@ -36,10 +38,10 @@ func AdviseText(st *futago.ClusterStatus, texts ...string) {
 	}
 }
 
-// Of returns the findings of a status of any release, most urgent first.
+// Of returns the findings of a status, most urgent first.
 func Of(st *futago.ClusterStatus) []*futago.Fact { return besideEach(st.Findings, st.FindingFacts) }
 
-// AdviceOf returns the advice in a status of any release.
+// AdviceOf returns the advice in a status.
 func AdviceOf(st *futago.ClusterStatus) []*futago.Fact { return besideEach(st.Advice, st.AdviceFacts) }
 
 func besideEach(texts []string, facts []*futago.Fact) []*futago.Fact {
@@ -53,17 +55,13 @@ func besideEach(texts []string, facts []*futago.Fact) []*futago.Fact {
 	return list
 }
 
-// Beside returns the fact that a manager has sent beside a text. It makes one from the text if an
-// earlier release sent none, or a later release one that this program cannot render.
+// Beside returns the fact that a manager has sent beside a text. It returns the text if there
+// is none, or if it is of a later release and this program cannot render it.
 func Beside(text string, f *futago.Fact) *futago.Fact {
-	switch {
-	case fact.Known(f):
+	if fact.Known(f) {
 		return f
-	case f == nil:
-		return fromText(text)
-	default:
-		return fact.Sentence(text)
 	}
+	return fact.Sentence(text)
 }
 
 // First returns the most urgent finding that is or contains a fact of one of the kinds, or nil.
@@ -79,4 +77,17 @@ func First(st *futago.ClusterStatus, of ...*fact.Kind) *futago.Fact {
 // Maintenance is the finding of a manager that is being worked on.
 func Maintenance(m futago.Maintenance) *futago.Fact {
 	return InMaintenance.New(m.Member, m.By, m.Until.UTC().Format("2006-01-02 15:04"), m.Reason)
+}
+
+// WithoutAdvice returns the statement of an error. In one without a fact, the advice follows a semicolon.
+func WithoutAdvice(text string, f *futago.Fact) string {
+	switch {
+	case !fact.Known(f):
+		statement, _, _ := strings.Cut(text, "; ")
+		return statement
+	case fact.Is(f, Corrupt, fact.Failure):
+		return WithoutAdvice(text, f.Cause)
+	default:
+		return fact.Statement(f)
+	}
 }

@@ -90,7 +90,6 @@ var (
 	OnNodes     = declare("on-nodes", "nodes", "owed on {nodes}", "未完了のノード: {nodes}")
 	Superseded  = declare("superseded", "unit session", "superseded by session {session} of {unit}, which succeeded; the earlier work was not repeated", "{unit} のセッション {session} の成功により置き換えられました。以前の作業は再実行されていません")
 	LostFiles   = declare("lost-files", "trigger work", "files that reached trigger {trigger} in a lost part of the history may or may not have been processed; check them, start what is missing with futago job run, and then use futago job waive {work}", "履歴が失われた期間にトリガー {trigger} に届いたファイルが処理されたかは不明です。確認して不足分を futago job run で実行し、futago job waive {work} を実行してください")
-	FilesWait   = declare("files-wait", "node cause", "this file and any later ones wait on {node}[: {cause}]", "このファイルと後続のファイルが {node} で待機しています[: {cause}]")
 	NotKnown    = declare("not-known", "", "it is no longer known whether this day's run took place", "この日の実行が行われたかどうかは記録に残っていません")
 	LeftUnknown = declare("left-out-unknown", "", "left out: it is no longer known whether this day's run took place; to run it anyway, omit --missing", "この日の実行が行われたかは記録に残っていないため除外します。実行するには --missing を外してください")
 	ReportGap   = declare("report-gap", "from until", "sessions[ from {from}] until {until} are not known", "[{from} から ]{until} までのセッションは記録に残っていません")

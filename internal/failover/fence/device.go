@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/limits"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/credential"
 )
@@ -49,7 +48,7 @@ type Device struct {
 // Devices is the declared kind.
 var Devices = resource.Declare(resource.Declaration[Device]{
 	Info: resource.Info{
-		Name: "fence-device", Plural: "fence-devices", Class: "fence device", Write: futago.RoleAdmin, Limit: 8 + 4*limits.Pairs, Since: clusterversion.V3,
+		Name: "fence-device", Plural: "fence-devices", Class: "fence device", Write: futago.RoleAdmin, Limit: 8 + 4*limits.Pairs,
 		Doc:     "A fence device lets a manager power off the other manager's host, or a node of a pair.",
 		Example: "name: bmc-a\nhost: a\nagent: fence_ipmilan\naddress: 192.0.2.21\nuser: futago\npassword: secret\nparams: {lanplus: \"1\"}",
 	},
@@ -66,14 +65,6 @@ var Devices = resource.Declare(resource.Declaration[Device]{
 })
 
 func (d *Device) ofNode() bool { return groupdef.IsNode(futago.MemberID(d.Host)) }
-
-// MinVersion returns the cluster version that knows the device's kind of host.
-func (d Device) MinVersion() clusterversion.Version {
-	if d.ofNode() {
-		return clusterversion.V6
-	}
-	return clusterversion.V3
-}
 
 // Of returns the devices of a host in the order in which they are tried.
 func Of(all []Device, host futago.MemberID) []Device {

@@ -82,7 +82,7 @@ func Evacuate(host futago.MemberID, alone bool, all []futago.GroupStatus) Evacua
 }
 
 func progressOf(g *futago.GroupStatus, host futago.MemberID, alone bool) (Progress, *futago.Fact) {
-	why := cmp.Or(groupfact.OfProblem(g.Problem, g.ProblemFact), groupfact.OfState(g.State).WhyFact)
+	why := cmp.Or(g.ProblemFact, groupfact.OfState(g.State).WhyFact)
 	changing := []futago.GroupPhase{futago.GroupMoving, futago.GroupStopping, futago.GroupStarting}
 	inTransit := g.Need == "" && slices.Contains(changing, g.Whole())
 	here := g.State.Host == host

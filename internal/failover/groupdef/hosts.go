@@ -24,7 +24,7 @@ const (
 	// OneManager is that of a cluster on one host.
 	OneManager
 	// LastManager means that the witness or share names only the leader, so that the other manager
-	// cannot lead before it has this log. It is used from cluster version 6, which records takeovers.
+	// cannot lead before it has this log.
 	LastManager
 )
 

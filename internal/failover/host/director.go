@@ -49,7 +49,7 @@ func (h *Host) attach(group, name string, r resource.Resource) {
 	}
 }
 
-// takePools applies the pools in the leader's orders. An older leader sends none.
+// takePools applies the pools in the leader's orders.
 func (h *Host) takePools(o *futago.GroupOrders) {
 	defer wake(h.director.ordered)
 	var pools lb.Pools

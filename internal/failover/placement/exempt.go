@@ -15,7 +15,7 @@ func mayBeExempt(s *futago.GroupState) bool { return s.Exempt || s.ExemptionEnds
 
 // endsQuorum reports whether a host is going down, and no leader will remain without its manager.
 func (w *World) endsQuorum(h futago.MemberID) bool {
-	return w.promises && w.quorum == groupdef.BothManagers && w.heard[h].Leaving
+	return w.quorum == groupdef.BothManagers && w.heard[h].Leaving
 }
 
 // lingers reports whether such a host must wait for the other to learn of an exemption.
@@ -26,18 +26,14 @@ func (w *World) lingers(h futago.MemberID) bool {
 	return w.endsQuorum(h) && !w.heard[w.other(h)].Leaving && slices.ContainsFunc(w.States, unprotected)
 }
 
-// AllowNodeExemptions says whether the nodes of pairs may be exempt. That needs cluster version 7, whose leaders
-// do not forget an exemption after a lost history.
-func (w *World) AllowNodeExemptions(allowed bool) { w.nodeExemptions = allowed }
-
 // irreplaceable reports whether a lease could only stop a group on a host, and never let it fail over.
 func (p *planner) irreplaceable(g *futago.Group, h futago.MemberID) bool {
 	other := p.other(h)
 	onlyHost := p.quorum == groupdef.OneManager || !slices.Contains(g.HostList(), other)
 	if !p.pair.OfManagers() {
-		return p.nodeExemptions && (onlyHost || p.inMaintenance(other) && p.isAway(other))
+		return onlyHost || p.inMaintenance(other) && p.isAway(other)
 	}
-	return p.promises && onlyHost || p.endsQuorum(other) && p.well(other, p.now) || p.lastHost(h)
+	return onlyHost || p.endsQuorum(other) && p.well(other, p.now) || p.lastHost(h)
 }
 
 func (p *planner) inMaintenance(h futago.MemberID) bool { return !p.conditions[h].Maintenance.IsZero() }

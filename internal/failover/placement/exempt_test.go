@@ -12,10 +12,6 @@ import (
 func TestPlan_OnlyHostNeedsNoLease(t *testing.T) {
 	s := newStory(futago.Group{Name: "files", Hosts: []futago.MemberID{"a"}})
 	exempt := func() bool { return s.pass(time.Minute).Orders("a").Groups[0].Exempt }
-	if exempt() {
-		t.Fatal("it is exempt before the log can record that")
-	}
-	s.promises = true
 	if !exempt() {
 		t.Fatal("it still needs a lease")
 	}

@@ -43,7 +43,7 @@ func release(s *futago.GroupState, by string, off futago.MemberID) (*futago.Fact
 }
 
 // ObserveBeforeRelease keeps a group held that an operator's request would release, until the leader
-// knows that the other host runs nothing of it. Only leaders of cluster version 6 complete such a release.
+// knows that the other host runs nothing of it.
 func ObserveBeforeRelease(before, after futago.GroupState) futago.GroupState {
 	after.Held = after.Held || before.Held && after.Releasing
 	return after

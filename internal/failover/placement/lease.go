@@ -6,10 +6,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// AllowPromises says whether hosts may renew each other's leases. That needs a log which can
-// record [futago.GroupState.Lapsed].
-func (w *World) AllowPromises(allowed bool) { w.promises = allowed }
-
 // longestRun is how long a group may still run after its last renewal.
 func (w *World) longestRun(s *futago.GroupState) time.Duration {
 	return max(w.longestLease(s.Host), s.Lease.D()) + s.Within.D()
@@ -39,7 +35,7 @@ func (w *World) lapsed(s *futago.GroupState, confirmed bool) futago.Duration {
 	other := w.on(w.other(s.Host), s.Group)
 	otherStopped := w.off(w.other(s.Host)) || other.Grant == s.Grant && !live(other)
 	switch {
-	case !confirmed && w.promises:
+	case !confirmed:
 		return max(s.Lapsed, futago.Duration(w.longestRun(s)))
 	case confirmed && otherStopped:
 		return 0

@@ -10,13 +10,9 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// UseMirrorNotes says whether the log can record what follows from the hosts' notes about their
-// copies. That needs cluster version 6.
-func (w *World) UseMirrorNotes(used bool) { w.mirrorNotes = used }
-
 // mirrorPeer returns what a host is told of the other copy, or nil.
 func (w *World) mirrorPeer(g *futago.Group, s *futago.GroupState, h futago.MemberID) *futago.MirrorPeer {
-	if !w.mirrorNotes || !observes(g, s, w.other(h)) {
+	if !observes(g, s, w.other(h)) {
 		return nil
 	}
 	c := w.on(w.other(h), g.Name).Mirror
@@ -198,7 +194,7 @@ func (p *planner) decideLoss(g *futago.Group, s futago.GroupState) {
 		return
 	}
 	accepted := futago.MirrorRecord{Resource: mirror.Of(g), Outdated: p.other(h), Since: p.now.UTC(), Force: true}
-	accepted.Accepted = p.mirrorNotes
+	accepted.Accepted = true
 	accepted.Reverted = s.Mirror.Reverted
 	p.stepMirror(s, accepted, groupfact.MirrorLossAccepted.New(h, p.other(h)))
 }

@@ -60,7 +60,7 @@ func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
 				x.Exempt = s.Exempt
 				x.Overlaps = s.Overlaps
 				x.Lapsed = s.Lapsed
-				x.Renewable = w.promises
+				x.Renewable = true
 			}
 		}
 		o.Groups = append(o.Groups, x)

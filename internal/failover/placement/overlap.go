@@ -5,13 +5,10 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// AllowOverlaps says whether the log can record [futago.GroupState.Overlaps]. That needs cluster version 6.
-func (w *World) AllowOverlaps(allowed bool) { w.overlaps = allowed }
-
 // recordOverlap logs that a takeover need not wait for a group's stop, once its host has confirmed that
 // nothing of an earlier definition runs. Apply withdraws it when the definition changes back.
 func (p *planner) recordOverlap(g *futago.Group, s futago.GroupState) {
-	if !p.overlaps || s.Overlaps || s.Leaving || !groupdef.AllMayOverlap(g) {
+	if s.Overlaps || s.Leaving || !groupdef.AllMayOverlap(g) {
 		return
 	}
 	on := p.on(s.Host, g.Name)

@@ -79,10 +79,8 @@ func newPairSim(seed uint64, without string) *pairSim {
 	m.hostTick = func(h *machine) { m.tickHost(m.host(h.id)) }
 	m.beforePlan = func(_ int, d *deputy) {
 		w := d.world
-		w.promises, w.conditions, w.movesPerHour = true, m.conditions, 6
+		w.conditions, w.movesPerHour = m.conditions, 6
 		w.takeover = m.takeover
-		w.mirrorNotes, w.overlaps = true, true
-		w.nodeExemptions = without != "exemption of nodes"
 		switch without {
 		case "wait for an exempt node":
 			w.States[0].Exempt = w.States[0].Exempt && !w.States[0].Leaving
@@ -167,7 +165,6 @@ func (m *pairSim) reportGroup(h *pairHost) {
 	m.send(func() {
 		d := m.managers[m.leader]
 		d.world.Hear(r, at(m.now))
-		d.world.promises = true
 		d.world.quorum = groupdef.AnyTwo
 		if m.now < m.voteAway && m.without != "exemption" {
 			d.world.quorum = groupdef.BothManagers
@@ -176,7 +173,6 @@ func (m *pairSim) reportGroup(h *pairHost) {
 			d.world.quorum = groupdef.LastManager
 		}
 		d.world.takeover = m.takeover
-		d.world.mirrorNotes = true
 		d.look = m.now
 		if d.world.Adopts(h.id) {
 			return
@@ -193,6 +189,9 @@ func (m *pairSim) reportGroup(h *pairHost) {
 func (m *pairSim) ordered(h *pairHost, o futago.GroupOrder, sent controllerlink.Instant) {
 	if h.old {
 		o.Held, o.Renewable, o.Lapsed, o.Group.Lease = false, false, 0, 0
+		o.Exempt = false
+	}
+	if m.without == "exemption of nodes" {
 		o.Exempt = false
 	}
 	h.order = o

@@ -11,7 +11,6 @@ func Describe(g *futago.GroupStatus) {
 	g.State = groupfact.OfState(g.State)
 	g.State.WhyFact = Reason(g)
 	g.State.Why = fact.Text(g.State.WhyFact)
-	g.ProblemFact = groupfact.OfProblem(g.Problem, g.ProblemFact)
 	for i := range g.On {
 		g.On[i].GroupOnHost = groupfact.OfReport(g.On[i].GroupOnHost)
 	}

@@ -8,13 +8,10 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// AllowChecked says whether [futago.GroupState.Checked] may be recorded, which needs cluster version 8.
-func (w *World) AllowChecked(allowed bool) { w.recordsChecked = allowed }
-
 // recordChecked logs which resources start sambamon or nfsmon, so that either host expects that at the next start.
 func (p *planner) recordChecked(g *futago.Group, s futago.GroupState) {
 	on := p.on(s.Host, g.Name)
-	if !p.recordsChecked || s.Host == "" || on.Grant != s.Grant {
+	if s.Host == "" || on.Grant != s.Grant {
 		return
 	}
 	checked := slices.Clone(s.Checked)

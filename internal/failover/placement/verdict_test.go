@@ -23,19 +23,16 @@ func scriptWorld(s futago.GroupState, now time.Time) *World {
 func TestCheckedFollowsTheScript(t *testing.T) {
 	for name, c := range map[string]struct {
 		verdict       string
-		allowed       bool
 		before, after []string
 	}{
-		"started":           {"checking", true, nil, []string{"mon"}},
-		"old cluster":       {"checking", false, nil, nil},
-		"not started yet":   {"expected", true, []string{"mon"}, []string{"mon"}},
-		"host of 0.7.0":     {"", true, []string{"mon"}, []string{"mon"}},
-		"no longer started": {"absent", true, []string{"mon"}, nil},
-		"removed resource":  {"", true, []string{"old"}, nil},
+		"started":           {"checking", nil, []string{"mon"}},
+		"not started yet":   {"expected", []string{"mon"}, []string{"mon"}},
+		"host of 0.7.0":     {"", []string{"mon"}, []string{"mon"}},
+		"no longer started": {"absent", []string{"mon"}, nil},
+		"removed resource":  {"", []string{"old"}, nil},
 	} {
 		now := time.Now()
 		w := scriptWorld(futago.GroupState{Wanted: true, Host: "a", Checked: c.before}, now)
-		w.AllowChecked(c.allowed)
 		on := futago.GroupOnHost{Group: "files", Grant: 1, Phase: futago.GroupRunning, Resources: []futago.ResourceOnHost{{Name: "mon", Verdict: c.verdict}}}
 		w.Hear(futago.GroupReport{Host: "a", Instance: "1", Groups: []futago.GroupOnHost{on}}, now)
 		steps, _ := Plan(w, now)

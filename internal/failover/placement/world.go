@@ -41,16 +41,10 @@ type World struct {
 
 	fencing map[futago.MemberID]fenceState // see SetHostFencing
 
-	// See SetHosts, SetQuorum and AllowPromises.
+	// See SetHosts and SetQuorum.
 	quorum       groupdef.Quorum
 	conditions   map[futago.MemberID]groupdef.Host
 	movesPerHour int
-	promises     bool
-
-	mirrorNotes    bool // see UseMirrorNotes
-	overlaps       bool // see AllowOverlaps
-	nodeExemptions bool // see AllowNodeExemptions
-	recordsChecked bool // see AllowChecked
 
 	takeover groupdef.Takeover // see SetTakeover
 

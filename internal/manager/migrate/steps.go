@@ -1,6 +1,10 @@
 package migrate
 
-import "github.com/futago/futago/internal/task"
+import (
+	"github.com/futago/futago/internal/job/server/jobalerts"
+	"github.com/futago/futago/internal/job/server/triggerrunner"
+	"github.com/futago/futago/internal/task"
+)
 
 // Steps lists the migrations in the order in which they run. Each is declared in its feature's
 // package, and stays for as long as data from before it can be opened.
@@ -8,6 +12,10 @@ var Steps = []task.Migration{
 	// Up to cluster version 8: monitoring and alerts.
 
 	// Up to cluster version 8: jobs and the cluster.
+	task.SplitReportCursor,
+	jobalerts.RecordUnitAlerts,
+	jobalerts.RecordLateJobs,
+	triggerrunner.ForgetBacklogs,
 
 	// Cluster version 9.
 }

@@ -39,8 +39,6 @@ type host struct {
 	moved  bool // the operator's addresses have been recorded
 	led    bool // this manager led when it was last checked, and so lacks nothing
 	halted *applyfault.PanicError
-	// otherSupports is the highest cluster version of the other manager.
-	otherSupports uint32
 	// history is set if this manager has entries that the leader lacks.
 	history *takeover.Other
 }
@@ -189,7 +187,7 @@ func (h *host) askOther(ctx context.Context, o *diagnosis.Other) {
 			o.Refuses, o.Problem = futago.CodeOf(err) == futago.CodeUnauthorized, err.Error()
 			continue
 		}
-		h.other, h.otherSupports = id, r.Supports
+		h.other = id
 		o.Answers, o.Leads, o.Applied, o.Bytes = true, r.Acting, r.Applied, r.Local.DatabaseBytes
 		if a, ok := r.Members[h.node.Member]; ok {
 			h.was = a

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/recovery/diagnosis"
 	"github.com/futago/futago/internal/recovery/server/takeover"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/store"
 )
 
@@ -21,8 +20,7 @@ func (h *host) lookAtHistory(ctx context.Context, f *diagnosis.Facts) (err error
 	afterSplitBrain := f.State == string(futago.CodeConflict)
 	forked := fact.Is(clusterfact.Beside(f.Detail, f.DetailFact), clusterfact.TwoHistories)
 	h.history = nil
-	recordsLoss := f.Other.Leads && h.otherSupports >= clusterversion.V6
-	if (afterSplitBrain || forked) && recordsLoss {
+	if (afterSplitBrain || forked) && f.Other.Leads {
 		h.history = h.readHistory(ctx)
 		f.Abandoned, err = h.presentHistory(ctx, false)
 	}

@@ -65,9 +65,6 @@ func openAlerts(ctx context.Context, c Cluster) (list []alert.Alert, _ error) {
 	for {
 		var page alert.Page
 		err := c.Get(ctx, alertsPath, query, &page)
-		if futago.CodeOf(err) == futago.CodeNotFound { // an earlier release has no alerts
-			return nil, nil
-		}
 		list = append(list, page.Alerts...)
 		if err != nil || page.Next == 0 {
 			return list, err

@@ -48,7 +48,7 @@ func addObjectsOf(ctx context.Context, c Cluster, all map[string]fields, k resou
 	info := k.Describe()
 	var docs []json.RawMessage
 	err := c.Get(ctx, info.Path(), nil, &docs)
-	if err != nil && futago.CodeOf(err) != futago.CodeNotFound { // an earlier release lacks some kinds
+	if err != nil && futago.CodeOf(err) != futago.CodeNotFound { // the previous release may lack a kind
 		return err
 	}
 	for _, doc := range docs {

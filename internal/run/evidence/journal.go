@@ -80,7 +80,7 @@ func (j *Journal) Newest() futago.RunReceipt {
 	return j.newest
 }
 
-// Granted records a start. A manager below cluster version 7 gives no receipt.
+// Granted records a start. It ignores one without a receipt.
 func (j *Journal) Granted(node futago.FacilityID, receipt futago.RunReceipt) {
 	if j == nil || receipt.Run == "" {
 		return

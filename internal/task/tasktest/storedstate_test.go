@@ -70,8 +70,8 @@ func wantWaitingFiles(s *tasktest.Sim, stored replicatest.Stored) {
 		got = append(got, fmt.Sprint(path.Base(w.Inputs["trigger.path"]), " ", w.State))
 	}
 	want := []string{"2.txt waiting", "3.txt waiting"}
-	if stored == replicatest.StoredV5 { // it has left the third file to the agent
-		want = want[:1]
+	if stored == replicatest.StoredV5 { // it has left both files to the agent
+		want = nil
 	}
 	if !slices.Equal(got, want) {
 		s.Errorf("got %q, want %q", got, want)

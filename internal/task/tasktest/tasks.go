@@ -83,6 +83,7 @@ func (s *Sim) Standby() *task.Replica {
 // startTasks starts the manager's own list of tasks, on a simulated host.
 func (p *process) startTasks(ctx context.Context) *Term {
 	t := &Term{Env: p.env, Replica: p.replica, Scheduler: p.scheduler(), process: p}
+	connected := func(n futago.FacilityID) bool { return simAgents{p.sim}.Presence(n).Connected }
 	t.Term = term.New(ctx, term.Host{
 		Env: p.env, Term: p.sim.base.Term + p.raft.CurrentTerm(), Keys: replicatest.Keys{}, Metrics: prometheus.NewRegistry(), Agents: simAgents{p.sim},
 		Scheduler: t.Scheduler, Courier: p.courier(), Free: p.disk.freeBytes, KeepRuns: keepRuns,
@@ -93,7 +94,7 @@ func (p *process) startTasks(ctx context.Context) *Term {
 		Remote:        remote.Options{Deliver: func(*futago.RunOrder) error { return errors.New("the simulation has no remote shells") }},
 		Backups:       backups.Runner{Cluster: ClusterName, DataDir: p.path, Backup: p.backup},
 		ClusterAlerts: clusteralerts.Runner{Status: p.status},
-		JobAlerts:     jobalerts.Runner{Connected: func(n futago.FacilityID) bool { return simAgents{p.sim}.Presence(n).Connected }},
+		JobAlerts:     jobalerts.Runner{Connected: connected, WatchesFiles: connected},
 		Dial:          p.dial, Sweep: p.sim.sweep,
 	})
 	t.Start(p.running.Go)

@@ -62,6 +62,7 @@ func agentSamples() []builtInSample {
 		{"agent-connection", "", alert.Critical, alertfact.AgentUnseen.New(heard), back},
 		{"agent-clock", "db1", alert.Warning, alertfact.AgentClock.New("db1", alertfact.Behind.New(2*time.Minute)), alertfact.AgentClockAgrees.New()},
 		{"agent-conflict", "", alert.Warning, fact.Sentence(conflict), alertfact.OneAgent.New()},
+		{"agent-outdated", "", alert.Warning, alertfact.AgentsUnsupported.New(2, "db1, db2"), alertfact.AgentsCurrent.New()},
 		{"relay-unusable", "", alert.Critical, fact.Sentence("12 checks have no data: relay osaka does not exist or has no managed node"), fact.Sentence("each relay in use has a node")},
 	}
 }

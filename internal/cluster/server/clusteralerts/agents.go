@@ -1,13 +1,21 @@
 package clusteralerts
 
 import (
+	"strings"
+
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/futago"
 )
 
-const agentConflict = "agent-conflict"
+const (
+	agentConflict = "agent-conflict"
+	agentOutdated = "agent-outdated"
+
+	// maxNamedAgents is how many agents that alert names.
+	maxNamedAgents = 20
+)
 
 // Conflicts returns a description for each node that several agents serve. Until it is
 // complete, agents may still be on their way to this leader.
@@ -35,4 +43,28 @@ func (w *watch) agentConflicts() {
 	}
 	w.conflicts = nodes
 	w.alerts.Reconcile(agentConflict, alertfact.OneAgent.New(), problems...)
+}
+
+// OutdatedAgents returns the sorted names of the agents from before 0.8.0. Until the list is
+// complete, agents may still be on their way to this leader.
+type OutdatedAgents func() (names []string, complete bool)
+
+// outdatedAgents keeps one alert open while there are any.
+func (w *watch) outdatedAgents() {
+	if w.OutdatedAgents == nil {
+		return
+	}
+	names, complete := w.OutdatedAgents()
+	subject := alert.Subject{Source: alert.FromSystem, Name: agentOutdated}
+	switch {
+	case !complete && w.alerts.IsOpen(subject): // the previous leader knew more
+	case len(names) == 0:
+		w.alerts.Recover(subject, alertfact.AgentsCurrent.New())
+	default:
+		named := strings.Join(names[:min(len(names), maxNamedAgents)], ", ")
+		if len(names) > maxNamedAgents {
+			named += ", …"
+		}
+		w.alerts.Set(alert.System(agentOutdated, "", alert.Warning, alertfact.AgentsUnsupported.New(len(names), named)))
+	}
 }

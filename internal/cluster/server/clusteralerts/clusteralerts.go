@@ -25,17 +25,16 @@ type cursor struct {
 	Drops map[futago.MemberID]uint64 `json:"drops,omitempty"`
 	// Resets has the last reset of each host.
 	Resets map[futago.MemberID]time.Time `json:"resets,omitempty"`
-	legacyCursor
 }
 
 const (
-	classCursor record.Class[cursor] = task.SharedCursorClass
-	cursorName  string               = task.SharedCursorName
+	classCursor record.Class[cursor] = "built-in alert cursor"
+	cursorName  string               = "cursor"
 )
 
 // alertNames are those that last until this task ends them.
 var alertNames = []string{
-	redundancy, diskSpace, clockSkew, clockJump, agentClock, agentConflict, addressTaken,
+	redundancy, diskSpace, clockSkew, clockJump, agentClock, agentConflict, agentOutdated, addressTaken,
 	credentialsRejected, safeMode, taskPanic,
 }
 
@@ -44,9 +43,10 @@ type Runner struct {
 	Env    task.Env
 	Sink   alert.Sink
 	Status func(context.Context) futago.ClusterStatus
-	// Conflicts and AgentClocks are optional.
-	Conflicts   Conflicts
-	AgentClocks AgentClocks
+	// Conflicts, AgentClocks and OutdatedAgents are optional.
+	Conflicts      Conflicts
+	AgentClocks    AgentClocks
+	OutdatedAgents OutdatedAgents
 	// PeerLost reports whether the other host is confirmed off, except by a drill. It is optional.
 	PeerLost func() bool
 }
@@ -68,9 +68,6 @@ type watch struct {
 }
 
 func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	w := &watch{Runner: r, replica: replica}
 	if err := w.load(ctx); err != nil {
 		return err
@@ -112,6 +109,7 @@ func (w *watch) checkStatus(ctx context.Context, now time.Time) error {
 	w.addresses(st)
 	w.resets(st)
 	w.streams(st)
+	w.outdatedAgents()
 	return w.agentClocks(ctx)
 }
 
@@ -123,11 +121,7 @@ func (w *watch) round(ctx context.Context, watched time.Duration) error {
 	if err := errors.Join(w.storeRounds(ctx), w.failovers(ctx)); err != nil {
 		return err
 	}
-	moved, err := w.cursor.follow(ctx, w.replica)
-	if err != nil {
-		return err
-	}
-	return w.submit(ctx, moved)
+	return w.submit(ctx, false)
 }
 
 func (w *watch) load(ctx context.Context) (err error) {
@@ -141,7 +135,6 @@ func (w *watch) load(ctx context.Context) (err error) {
 		return err
 	}
 	// History from before the first start raises nothing.
-	w.cursor.Event = max(w.replica.Machine.Applied().NextEvent, 1) - 1
 	latest, err := w.replica.Store.Switches(ctx, 0, 1)
 	if err != nil {
 		return err

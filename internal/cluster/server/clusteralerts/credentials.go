@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/signin"
 )
@@ -48,7 +47,7 @@ func (w *watch) loadRounds(ctx context.Context) (err error) {
 
 func (w *watch) storeRounds(ctx context.Context) error {
 	gate := signin.GateOf(ctx)
-	if gate == nil || w.replica.Machine.Version() < clusterversion.V3 {
+	if gate == nil {
 		return nil
 	}
 	rounds := gate.Rounds()

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/outage"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/task"
@@ -104,7 +103,7 @@ func (w *Watch) Missed() time.Duration {
 		return unknown
 	}
 	replica, err := w.env.Replica()
-	if err != nil || replica.Machine.Version() < clusterversion.V5 {
+	if err != nil {
 		return unknown
 	}
 	_, pauses := w.tick()
@@ -124,7 +123,7 @@ func (w *Watch) Missed() time.Duration {
 	return began.Sub(leaderless.From)
 }
 
-// Record stores each pause until ctx is done. Job deadlines read the record in apply, so it needs cluster version 6.
+// Record stores each pause until ctx is done. Job deadlines read the record in apply.
 func (w *Watch) Record(ctx context.Context) {
 	for {
 		select {
@@ -145,9 +144,6 @@ func (w *Watch) Record(ctx context.Context) {
 }
 
 func (w *Watch) store(ctx context.Context, replica *task.Replica) error {
-	if replica.Machine.Version() < clusterversion.V6 {
-		return nil
-	}
 	log := w.env.RecordLog(replica)
 	b, err := record.Begin(ctx, log, sequence)
 	if err != nil {

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/failover/host/observe"
 	"github.com/futago/futago/internal/failover/ocf"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/test/tier"
 )
@@ -133,9 +132,6 @@ case $1 in start) touch "$OCF_ROOT/runs" ;; stop) rm "$OCF_ROOT/runs" ;; *) [ -e
 	must(t, err)
 	g := futago.Group{Name: "g", Resources: []futago.GroupResource{{Name: "r", OCF: def.OCF}}}
 	must(t, g.Validate())
-	if clusterversion.Needed(g) != clusterversion.V6 {
-		t.Error("an earlier release would be given these options")
-	}
 	r := open(t, def, nil)
 	must(t, r.Start(t.Context()))
 	wantCondition(t, r, observe.Running)

@@ -89,9 +89,6 @@ func New(env task.Env, o Options) *Balancer {
 func (b *Balancer) Run(ctx context.Context) { b.env.Loop(ctx, "load balancer", b.serve) }
 
 func (b *Balancer) serve(ctx context.Context, replica *task.Replica) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	alerts, err := replica.Alerts(ctx, b.o.Alerts, alertNames...)
 	if err != nil {
 		return err

@@ -7,11 +7,9 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
-// pairDirectory tells the alerts where groups and hosts belong. It returns the zero pair for the managers' hosts,
-// and while the cluster version cannot store the nodes of an alert.
+// pairDirectory tells the alerts where groups and hosts belong. It returns the zero pair for the managers' hosts.
 type pairDirectory interface {
 	pairOfGroup(name string) groupdef.Pair
 	pairOfHost(h futago.MemberID) groupdef.Pair
@@ -40,7 +38,7 @@ func (c *Coordinator) findPair(is func(*pair) bool) groupdef.Pair {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	i := slices.IndexFunc(c.pairs, is)
-	if i < 0 || c.version < clusterversion.V7 {
+	if i < 0 {
 		return groupdef.Pair{}
 	}
 	return c.pairs[i].Pair

@@ -52,9 +52,6 @@ type Alerts struct {
 func (a Alerts) Run(ctx context.Context) { a.Env.Loop(ctx, "group alerts", a.serve) }
 
 func (a Alerts) serve(ctx context.Context, replica *task.Replica) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	alerts, errAlerts := replica.Alerts(ctx, a.Sink, append(slices.Clone(lastingAlerts), groupLink, groupHost)...)
 	events, errEvents := replica.Reports(ctx, task.GroupReports)
 	if err := errors.Join(errAlerts, errEvents); err != nil {

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/failover/server/balancer"
 	"github.com/futago/futago/internal/failover/server/fencing"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/task"
@@ -76,7 +75,6 @@ type Coordinator struct {
 	strays    map[futago.MemberID]stray
 	fenceable map[futago.MemberID]bool // the hosts with a fence device
 	quorum    groupdef.Quorum
-	version   clusterversion.Version
 	changed   chan struct{} // closed and replaced when the pairs are reloaded
 	renewal   *renewal      // the next one, if a report waits for it
 }

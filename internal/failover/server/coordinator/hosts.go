@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/selfcheck"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/task"
 )
 
@@ -71,9 +70,6 @@ func (c *Coordinator) readHosts(ctx context.Context, replica *task.Replica, last
 	quorum := groupdef.AnyTwo
 	if c.opts.Quorum != nil {
 		quorum = c.opts.Quorum()
-	}
-	if quorum == groupdef.LastManager && replica.Machine.Version() < clusterversion.V6 {
-		quorum = groupdef.AnyTwo
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -146,10 +142,10 @@ func (h *hostConditions) take(now time.Time, readings map[futago.MemberID]hostRe
 
 // pendingTakeover returns this manager's takeover until the log has it. One that the log cannot
 // record is dropped, so that the operator's confirmation is not applied long afterwards.
-func (c *Coordinator) pendingTakeover(hosts []futago.GroupHostState, recordable bool) groupdef.Takeover {
+func (c *Coordinator) pendingTakeover(hosts []futago.GroupHostState) groupdef.Takeover {
 	t := c.opts.Takeover
 	logged := slices.ContainsFunc(hosts, func(h futago.GroupHostState) bool { return h.Takeover == t.ID })
-	if t.ID == "" || recordable && !logged {
+	if t.ID == "" || !logged {
 		return t
 	}
 	c.opts.Takeover = groupdef.Takeover{}

@@ -10,21 +10,19 @@ import (
 	"github.com/futago/futago/internal/failover/placement"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/task"
 )
 
 // stamp changes whenever something that load reads may have. The zero value equals no state.
 type stamp struct {
-	groups  <-chan struct{}
-	version clusterversion.Version
-	others  task.Revision
+	groups <-chan struct{}
+	others task.Revision
 }
 
 // load reads the committed pairs, groups and states, unless they are those of the last call.
 func (c *Coordinator) load(ctx context.Context, replica *task.Replica, last *stamp, fencers *sync.WaitGroup) error {
-	now := stamp{replica.Machine.GroupsChanged(), replica.Machine.Version(), task.From(task.Nodes, c.devices).Revision(replica)}
+	now := stamp{replica.Machine.GroupsChanged(), task.From(task.Nodes, c.devices).Revision(replica)}
 	if now == *last {
 		return nil
 	}
@@ -39,15 +37,14 @@ func (c *Coordinator) load(ctx context.Context, replica *task.Replica, last *sta
 	if complete { // otherwise a key may still arrive
 		*last = now
 	}
-	takeover := c.pendingTakeover(site.Hosts, now.version >= clusterversion.V6)
+	takeover := c.pendingTakeover(site.Hosts)
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.managers.world.SetTakeover(takeover)
-	c.version = now.version
 	c.takePairs(site.Pairs)
 	for _, p := range c.all() {
-		p.take(site, now.version)
+		p.take(site)
 		p.masker = runoutput.NewMasker(secrets[p.Name])
 	}
 	c.takeNodes(site, index)
@@ -80,14 +77,9 @@ func (c *Coordinator) takePairs(defined []groupdef.Pair) {
 }
 
 // take gives a pair its part of the site, and has it planned.
-func (p *pair) take(site *groupdef.Site, version clusterversion.Version) {
+func (p *pair) take(site *groupdef.Site) {
 	w := &p.world
 	w.SetPair(p.Pair)
-	w.AllowPromises(version >= clusterversion.V5)
-	w.UseMirrorNotes(version >= clusterversion.V6)
-	w.AllowOverlaps(version >= clusterversion.V6)
-	w.AllowNodeExemptions(version >= clusterversion.V7)
-	w.AllowChecked(version >= clusterversion.V8)
 	w.Groups, w.States, w.Hosts = nil, nil, nil
 	for i := range site.Groups {
 		g := &site.Groups[i]

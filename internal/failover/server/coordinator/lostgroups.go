@@ -7,7 +7,6 @@ import (
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/limits"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -20,7 +19,7 @@ func (c *Coordinator) recordLostGroups(ctx context.Context, replica *task.Replic
 	unknown, pairName := c.unknownGroups(p, r), p.Name
 	unconfirmed := p.world.Unconfirmed(r.Host)
 	c.mu.Unlock()
-	if unknown == nil || replica.Machine.Version() < clusterversion.V6 {
+	if unknown == nil {
 		return nil
 	}
 	gap, found, err := lost.Gaps.Get(ctx, replica.Records(), lost.Latest)

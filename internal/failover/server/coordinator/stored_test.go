@@ -10,8 +10,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/task/tasktest"
 )
@@ -58,53 +56,37 @@ func groupNotices(ops *tasktest.Receiver) (list []string) {
 }
 
 func TestSimStoredGroupAlertsEndAsTheyWould(t *testing.T) {
-	for name, raise := range map[string]bool{"at cluster version 3": false, "at the newest version": true} {
-		t.Run(name, func(t *testing.T) {
-			tasktest.RunStored(t, func(s *tasktest.Sim) { endStoredAlerts(s, raise) })
-		})
-	}
+	tasktest.RunStored(t, endStoredAlerts)
 }
 
-func endStoredAlerts(s *tasktest.Sim, raise bool) {
+func endStoredAlerts(s *tasktest.Sim) {
 	ops := s.Channel("ops")
 	before, err := s.Replica().Store.GroupStates(s.Context())
 	s.Must(err)
 	report(s, 12*time.Second, failing)
-	if raise {
-		s.RaiseVersion()
-	}
+	s.RaiseVersion()
 	s.Transfer()
 	report(s, 12*time.Second, failing)
 	after, err := s.Replica().Store.GroupStates(s.Context())
 	s.Must(err)
 	sameStep := func(a, b futago.GroupState) bool {
-		if raise { // each has one host, so its exemption from the lease is recorded
-			a.Step++
-		}
-		return a.Step == b.Step && b.Exempt == raise && a.Grant == b.Grant && a.Why == b.Why
+		a.Step++ // each has one host, so its exemption from the lease is recorded
+		return a.Step == b.Step && b.Exempt && a.Grant == b.Grant && a.Why == b.Why
 	}
 	if got := groupNotices(ops); got != nil || !slices.EqualFunc(before, after, sameStep) {
 		s.Fatalf("got the notices %q and the states %+v, want none and %+v", got, after, before)
 	}
 
 	report(s, 20*time.Second, repaired)
-	want := []string{"group-down [broken] ok", "group-down [sick] ok"}
-	if raise { // once is enough for the long wait
-		report(s, task.OccurrenceLife+time.Minute, repaired)
-		want = append(want, "group-monitor [sick/db] ok")
-	}
+	report(s, task.OccurrenceLife+time.Minute, repaired)
+	want := []string{"group-down [broken] ok", "group-down [sick] ok", "group-monitor [sick/db] ok"}
 	if got := groupNotices(ops); !slices.Equal(got, want) {
 		s.Errorf("got %q, want %q", got, want)
 	}
 	sick, err := s.Replica().Store.GroupState(s.Context(), "sick")
 	s.Must(err)
-	if len(sick.Failed) > 0 || fact.Is(sick.WhyFact, groupfact.RunsAgain) != raise {
-		s.Errorf("got %+v, want no failure, and a fact only from version 4 on", sick)
-	}
-	live, err := alert.Live.Scan(s.Context(), s.Replica().Records(), record.Range{})
-	s.Must(err)
-	if need := clusterversion.Needed(live); !raise && need > clusterversion.V3 {
-		s.Errorf("the stored alerts need version %d, want 3", need)
+	if len(sick.Failed) > 0 || !fact.Is(sick.WhyFact, groupfact.RunsAgain) {
+		s.Errorf("got %+v, want no failure, and that it runs again", sick)
 	}
 	for _, a := range s.Alerts(alert.Query{}) {
 		if a.Name == "job-failed" && a.Session == "" {

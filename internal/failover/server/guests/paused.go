@@ -19,9 +19,6 @@ const (
 func (r *Registry) Run(ctx context.Context) { r.env.Loop(ctx, "guest alerts", r.followPauses) }
 
 func (r *Registry) followPauses(ctx context.Context, replica *task.Replica) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	alerts, err := replica.Alerts(ctx, r.sink, pausedAlert)
 	for err == nil {
 		select {

@@ -12,9 +12,6 @@ import (
 
 // indexOwedDays stores which business days have unfinished work that uses its day.
 func (r *round) indexOwedDays() error {
-	if !r.groups() {
-		return nil
-	}
 	days := map[string]string{}
 	for _, x := range r.active {
 		name := work.DayName(x.Day, x.Unit)

@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/text/shorten"
 )
 
@@ -41,11 +40,10 @@ func subject(x *work.Record, name, key string) alert.Subject {
 
 func failedSubject(x *work.Record) alert.Subject { return ledger.FailedSubject(x) }
 
-// share decides, before a record's first alert, whether it can have alerts of its own.
-func (r *round) share(x *work.Record) {
+// resetAlerts forgets what a record's ended alerts have left, before it gets another.
+func resetAlerts(x *work.Record) {
 	if x.Alerts.Priority == "" && len(x.Alerts.Results) == 0 {
-		shared := r.replica.Machine.Version() < clusterversion.V4
-		x.Alerts = work.Alerts{Shared: shared, NotStarted: x.Alerts.NotStarted, StartOwner: x.Alerts.StartOwner}
+		x.Alerts = work.Alerts{NotStarted: x.Alerts.NotStarted, StartOwner: x.Alerts.StartOwner}
 	}
 }
 
@@ -127,16 +125,11 @@ func (r *round) raise(ctx context.Context, s *session, x *work.Record, list []fa
 	if err != nil {
 		return err
 	}
-	r.share(x)
+	resetAlerts(x)
 	news := r.join(x, problems)
-	if r.groups() {
-		x.Alerts.Nodes = union(nil, nodes)
-	}
+	x.Alerts.Nodes = union(nil, nodes)
 	said := fit(fact.All(few(facts)...), alert.MaxText)
-	x.Alerts.Failure, x.Alerts.FailureFact, x.Alerts.Session = fact.Text(said), nil, s.id
-	if r.replica.Machine.Version() >= clusterversion.V4 {
-		x.Alerts.FailureFact = said
-	}
+	x.Alerts.Failure, x.Alerts.FailureFact, x.Alerts.Session = fact.Text(said), said, s.id
 	x.Alerts.Priority = string(jobPriority[worst])
 	x.Alerts.Message = ownMessage(x)
 	g := r.groupOf(failedSubject(x), x)
@@ -218,7 +211,7 @@ func (r *round) followFailure(x *work.Record) {
 	case !x.Unfinished(), before == "" && !failing: // a missed start has job-not-started
 		return
 	case before == "":
-		r.share(x)
+		resetAlerts(x)
 		r.join(x, nil)
 	}
 	if !slices.ContainsFunc(x.Jobs, func(j work.JobRecord) bool { return j.Failed() && j.Session == x.Alerts.Session }) {

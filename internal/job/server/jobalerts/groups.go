@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // group is the records that share an alert.
@@ -27,9 +26,6 @@ type group struct {
 	// lacksFile says that a retry of one of them would be refused.
 	lacksFile bool
 }
-
-// groups reports whether every manager knows that records share alerts.
-func (w *watch) groups() bool { return w.replica.Machine.Version() >= clusterversion.V5 }
 
 // groupOf sums up the records of an alert. x has just changed, and speaks if it can.
 func (r *round) groupOf(s alert.Subject, x *work.Record) *group {
@@ -134,7 +130,7 @@ func (r *round) alerted(x *work.Record, id futago.JobID) *work.Record {
 // join gives a failed record the alert of its problems, or without any that of its nested work.
 // It reports whether a problem or the business day is new to that alert.
 func (r *round) join(x *work.Record, problems []string) (news bool) {
-	if !r.groups() || x.Alerts.Shared {
+	if x.Alerts.Shared {
 		return false
 	}
 	if problems == nil {

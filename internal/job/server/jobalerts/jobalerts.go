@@ -31,6 +31,8 @@ type Runner struct {
 	Sink alert.Sink
 	// Connected reports whether an agent serves a node. It is optional.
 	Connected func(futago.FacilityID) bool
+	// WatchesFiles reports whether a node has an agent that reports its files. It is optional.
+	WatchesFiles func(futago.FacilityID) bool
 	// Agents is asked to check the quiet agents of running jobs.
 	Agents monitoring.Agents
 	// Agentless returns a test for the nodes whose commands the leader runs itself.
@@ -53,16 +55,12 @@ type watch struct {
 	jobs    jobWatch
 	records
 	stuck
-	doubts    doubts
-	owedDays  mirror[string]
-	converted bool // see convertLegacy
-	late      map[alert.Subject]lateJob
+	doubts   doubts
+	owedDays mirror[string]
+	late     map[alert.Subject]lateJob
 }
 
 func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	w := &watch{Runner: r, replica: replica, late: map[alert.Subject]lateJob{}}
 	if err := w.load(ctx); err != nil {
 		return err
@@ -101,6 +99,9 @@ func (w *watch) load(ctx context.Context) (err error) {
 		return err
 	}
 	if err := errors.Join(w.loadJobs(ctx), w.loadRecords(ctx), w.loadStuck(ctx), w.owedDays.load(ctx, w, work.OwedDays)); err != nil {
+		return err
+	}
+	if err := w.retireUnheld(ctx); err != nil {
 		return err
 	}
 	return w.submit(ctx)

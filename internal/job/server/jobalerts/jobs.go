@@ -127,9 +127,6 @@ func (w *watch) jobAlerts(ctx context.Context) error {
 }
 
 func (r *round) run(ctx context.Context, changed bool) error {
-	if err := r.convertLegacy(ctx); err != nil || !r.converted {
-		return err
-	}
 	for _, step := range []func(context.Context) error{r.takeClosings, r.readEvents, r.takeMissed, r.takeWaivers, r.weighAll} {
 		if err := step(ctx); err != nil {
 			return err
@@ -143,7 +140,7 @@ func (r *round) run(ctx context.Context, changed bool) error {
 	sweep := time.Since(r.jobs.swept) >= sweepInterval
 	if sweep {
 		r.jobs.swept, r.swept = time.Now(), true
-		if err := errors.Join(r.dropRemoved(ctx), r.noteReplaced(ctx), r.pruneClosed(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx), r.closeLate(ctx), r.tendDays(ctx), r.pruneBacklogs(ctx), r.pruneEvidence(ctx), r.reportUnknown(ctx)); err != nil {
+		if err := errors.Join(r.dropRemoved(ctx), r.noteReplaced(ctx), r.pruneClosed(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx), r.closeLate(ctx), r.tendDays(ctx), r.pruneEvidence(ctx), r.reportUnknown(ctx)); err != nil {
 			return err
 		}
 	}

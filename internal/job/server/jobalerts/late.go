@@ -26,11 +26,13 @@ type lateJob struct {
 
 // noteLate follows a stored alert if it is an open job-late.
 func (w *watch) noteLate(a *alert.Alert) {
-	if a.Source != alert.FromSystem || a.Name != jobLate || !a.Open() || w.adoptLate(a) {
+	if a.Source != alert.FromSystem || a.Name != jobLate || !a.Open() {
 		return
 	}
-	job, _, _ := strings.Cut(a.Key[strings.LastIndex(a.Key, "/")+1:], ":")
-	w.late[a.Subject] = lateJob{sessionJob{a.Session, futago.JobID(job)}, a.ChangedAt}
+	job, _, isWarning := strings.Cut(a.Key[strings.LastIndex(a.Key, "/")+1:], ":")
+	if isWarning {
+		w.late[a.Subject] = lateJob{sessionJob{a.Session, futago.JobID(job)}, a.ChangedAt}
+	}
 }
 
 // missedDeadline is kept from its event until a while after the job has caught up. A session's

@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/task"
 )
@@ -36,14 +35,9 @@ type doubts struct {
 	prunedAfter   string // the last outcome that pruneEvidence read
 }
 
-// keepsDoubt reports whether the records store what a lost history may have run.
-func (w *watch) keepsDoubt() bool {
-	return w.replica.Machine.Version() >= clusterversion.V7
-}
-
 // weigh applies the lost histories to a record.
 func (r *round) weigh(ctx context.Context, x *work.Record) error {
-	if !r.keepsDoubt() || !x.Troubled {
+	if !x.Troubled {
 		return nil
 	}
 	err := r.ledger().Weigh(ctx, x)
@@ -56,7 +50,7 @@ func (r *round) weigh(ctx context.Context, x *work.Record) error {
 // weighAll applies a new loss, or new evidence, to the active records.
 func (r *round) weighAll(ctx context.Context) error {
 	current := lossSources.Revision(r.replica)
-	if !r.keepsDoubt() || current == r.doubts.weighed {
+	if current == r.doubts.weighed {
 		return nil
 	}
 	losses, err := work.ReadLosses(ctx, r.replica.Records())
@@ -86,7 +80,7 @@ func (r *round) reportUnknown(ctx context.Context) error {
 		return nil
 	}
 	r.doubts.unknownSince = cmp.Or(r.doubts.unknownSince, time.Now())
-	if !r.keepsDoubt() || (!r.alerts.IsOpen(subject) && time.Since(r.doubts.unknownSince) < accountGrace) {
+	if !r.alerts.IsOpen(subject) && time.Since(r.doubts.unknownSince) < accountGrace {
 		return nil
 	}
 	losses, err := work.ReadLosses(ctx, r.replica.Records())

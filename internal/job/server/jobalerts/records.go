@@ -8,9 +8,11 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
@@ -431,6 +433,22 @@ func (r *round) pruneClosed(ctx context.Context) error {
 		}
 		if s == nil && !needed && r.changed[x.ID] == nil {
 			work.Closed.Delete(&r.batch, x.ID)
+		}
+	}
+	return err
+}
+
+func (w *watch) isHeld(s alert.Subject) bool {
+	return w.where(func(x *work.Record) bool { return holds(x, s) }) != nil
+}
+
+// retireUnheld ends the alerts of whole units that no record keeps open.
+func (w *watch) retireUnheld(ctx context.Context) error {
+	recorded, err := record.Migrated(ctx, w.replica.Records(), RecordUnitAlerts.Name)
+	for _, s := range slices.Concat(w.alerts.Open(jobFailed), w.alerts.Open(jobResult)) {
+		if recorded && s.Work == "" && !w.isHeld(s) {
+			unit, _, _ := strings.Cut(s.Key, "/")
+			w.alerts.Retire(s, workfact.Unproven.New(unit))
 		}
 	}
 	return err

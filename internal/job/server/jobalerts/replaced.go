@@ -6,14 +6,10 @@ import (
 	"github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // noteReplaced marks the unfinished work whose file has been replaced, so that its alert advises no retry.
 func (r *round) noteReplaced(ctx context.Context) error {
-	if r.replica.Machine.Version() < clusterversion.V6 {
-		return nil
-	}
 	for _, x := range r.where(func(x *work.Record) bool { return x.IsArrival() && x.Unfinished() && !x.LacksFile() }) {
 		file, err := r.ledger().FileState(ctx, x)
 		if err != nil || r.full() {

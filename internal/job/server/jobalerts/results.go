@@ -76,7 +76,7 @@ func (r *round) resultsFull() bool {
 }
 
 func (r *round) raiseResult(s *session, x *work.Record, f failure, detail string) {
-	r.share(x)
+	resetAlerts(x)
 	x.Alerts.Results = copyTimes(x.Alerts.Results)
 	x.Alerts.Results[f.job] = f.at
 	signal := signalOf(x, resultSubject(x, f.job), jobPriority[f.status], fact.All(f.fact, x.Subject()), s.id)

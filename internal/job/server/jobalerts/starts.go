@@ -28,7 +28,7 @@ func (r *round) followStart(x *work.Record) {
 	if before == "" && x.SpansLoss() { // job-unknown covers it, and job-failed a failure that an agent remembers
 		return
 	}
-	news := before == "" && r.groups() && r.joinStart(x)
+	news := before == "" && r.joinStart(x)
 	x.Alerts.NotStarted = (&group{speaker: x}).startSignal().Message
 	if x.Alerts.NotStarted == before {
 		return

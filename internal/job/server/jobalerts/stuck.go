@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
@@ -48,7 +49,6 @@ type stuck struct {
 	asking     []sessionJob                    // the jobs that wait for a person
 	absent     map[futago.FacilityID]time.Time // since when the agents of running jobs are gone
 	obstructed map[string]bool                 // by the keys of the obstacles
-	adopted    []missedDeadline                // see adoptLate
 }
 
 func (w *watch) loadStuck(ctx context.Context) error {
@@ -58,11 +58,6 @@ func (w *watch) loadStuck(ctx context.Context) error {
 // survey makes job-waiting and job-late say what the open sessions and the time do, if that is due.
 func (r *round) survey(ctx context.Context) error {
 	began := time.Now()
-	for ; len(r.adopted) > 0 && !r.full(); r.adopted = r.adopted[1:] {
-		if err := r.deadlines.put(r, r.adopted[0].name(), r.adopted[0]); err != nil {
-			return err
-		}
-	}
 	if began.Before(r.nextSurvey) || r.full() {
 		return nil
 	}
@@ -175,5 +170,23 @@ func (r *round) endBlockage(ctx context.Context, b blockage) error {
 		priority, said = alert.OK, jobfact.Because.New(s.title(j), jobfact.WaitsNoLonger.New())
 	}
 	r.alerts.Send(about(b.Session, jobSignal(b.Name, b.Key, s.unit, priority, said)))
+	return nil
+}
+
+// endUnlisted ends the job-waiting alerts that belong to no blockage, once their obstacles are gone.
+func (r *round) endUnlisted(ctx context.Context) error {
+	listed := map[string]bool{}
+	for _, b := range r.blockages.docs {
+		listed[b.Name+b.Key] = true
+	}
+	for _, s := range r.alerts.Open(jobWaiting) {
+		if listed[s.Name+s.Key] || r.obstructed[s.Key] || r.full() {
+			continue
+		}
+		id, job, _ := strings.Cut(s.Key, "/")
+		if err := r.endBlockage(ctx, blockage{Name: s.Name, Key: s.Key, Session: id, Job: futago.JobID(job)}); err != nil {
+			return err
+		}
+	}
 	return nil
 }

@@ -17,9 +17,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/trigger"
-	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/tzdata/zone"
 	"github.com/futago/futago/internal/task"
@@ -168,7 +166,6 @@ func (r *round) checkTriggers(ctx context.Context) error {
 func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futago.TriggerState) error {
 	now := r.Env.Now().UTC()
 	m, known := r.jobs.misses[t.Name]
-	recordsStarts := r.replica.Machine.Version() >= clusterversion.V4
 	obstacle, err := r.obstacle(ctx, t, now)
 	switch {
 	case err != nil, obstacle != nil && m.Blocked:
@@ -178,8 +175,6 @@ func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futag
 	case m.Blocked, m.At.After(now.Add(time.Minute)): // a clock that was ahead would keep it open
 		m.Blocked, m.At = false, now
 		return r.keep(m)
-	case state.Problem != "" && !known && !recordsStarts: // skipped starts are only counted for a while
-		return r.missed(miss{Trigger: t.Name, Unit: t.Start.Unit, At: now}, 0, runfact.TriggerReport.New(t.Name, fact.Sentence(state.Problem)))
 	case state.Problem != "" || !known || state.Session == "":
 		return nil
 	}
@@ -232,11 +227,11 @@ func (r *round) obstacle(ctx context.Context, t *watchedTrigger, now time.Time) 
 
 // checkWatch reports whether none of a file trigger's nodes has had an agent for watchGrace.
 func (r *round) checkWatch(ctx context.Context, t *watchedTrigger) (unwatched bool, _ error) {
-	if t.File == nil || r.Connected == nil {
+	if t.File == nil || r.WatchesFiles == nil {
 		return false, nil
 	}
 	nodes, err := r.replica.Repository(ctx)
-	if err != nil || slices.ContainsFunc(nodes.Nodes(t.File.On), r.Connected) {
+	if err != nil || slices.ContainsFunc(nodes.Nodes(t.File.On), r.WatchesFiles) {
 		delete(r.jobs.unwatched, t.Name)
 		return false, err
 	}
@@ -254,23 +249,4 @@ func hasEnded(c *futago.Calendar, now time.Time) bool {
 		now = now.In(location)
 	}
 	return futago.DateOf(now) > c.Until
-}
-
-// pruneBacklogs forgets the waiting files that no trigger watches any more.
-func (r *round) pruneBacklogs(ctx context.Context) error {
-	list, err := r.jobs.triggers.Get(ctx, r.replica)
-	if err != nil {
-		return err
-	}
-	nodes := r.replica.Machine.Index()
-	backlogs, err := work.Backlogs.Scan(ctx, r.replica.Records(), record.Range{})
-	for _, b := range backlogs {
-		watched := slices.ContainsFunc(list, func(t watchedTrigger) bool {
-			return t.Name == b.Trigger && t.File != nil && slices.Contains(nodes.Nodes(t.File.On), b.Facility)
-		})
-		if !watched && !r.full() {
-			work.Backlogs.Delete(&r.batch, b.Trigger+"/"+string(b.Facility))
-		}
-	}
-	return err
 }

@@ -399,20 +399,6 @@ func TestSimWorkOfTheLastReleaseFinishes(t *testing.T) {
 	})
 }
 
-func TestSimRestoreBeforeAnUpgradeLeavesNothingUnknown(t *testing.T) {
-	tasktest.RunStored(t, func(s *tasktest.Sim) {
-		setUnit(s, "{id: hourly, jobs: [{id: a, on: web1, run: {command: x}}]}")
-		setTrigger(s, "{name: hourly, start: {unit: hourly}, schedule: {cron: '0 * * * *', time_zone: UTC}}")
-		time.Sleep(2 * time.Second)
-		s.Restore(s.Backup(), time.Second)
-		time.Sleep(5 * time.Second)
-		_, noted, err := work.Restored.Get(s.Context(), s.Replica().Records(), "hourly")
-		if noted || err != nil {
-			s.Errorf("got a note or %v; an upgrade would take the runs since then for unknown", err)
-		}
-	})
-}
-
 func TestSimManyFailuresShareAMessage(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		const files = alert.MaxSignals // the limit of a message

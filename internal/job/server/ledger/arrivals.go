@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/consumed"
 )
@@ -49,7 +48,7 @@ func (l Ledger) FileState(ctx context.Context, r *work.Record) (FileState, error
 // SessionFile is FileState with what the agent checks for an attempt at the work, or nil if that has no file.
 func (l Ledger) SessionFile(ctx context.Context, r *work.Record) (*futago.SessionFile, FileState, error) {
 	file, err := l.recordedFile(ctx, r)
-	if !r.IsArrival() || l.Machine.Version() < clusterversion.V6 {
+	if !r.IsArrival() {
 		return nil, file.state, err
 	}
 	a := work.ArrivalOf(r.Cause)

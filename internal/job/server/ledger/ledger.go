@@ -46,7 +46,7 @@ func ignoreNotFound(err error) error {
 // Identify returns the work of a new session, or of one from before cluster version 4.
 func (l Ledger) Identify(ctx context.Context, s *futago.JobSession) (*futago.JobWork, error) {
 	w, err := l.identify(ctx, s)
-	if w != nil && l.Machine.Version() >= clusterversion.V6 {
+	if w != nil {
 		w.LogNames = work.LogNames(&s.Unit)
 	}
 	return w, err
@@ -118,9 +118,7 @@ func (l Ledger) OweAll(ctx context.Context, r *work.Record) error {
 	u, err := l.Store.JobUnit(ctx, r.Unit)
 	u.ID = r.Unit
 	r.OweAll(&u)
-	if l.Machine.Version() >= clusterversion.V5 {
-		r.Exact = r.CountsItself(&u, false)
-	}
+	r.Exact = r.CountsItself(&u, false)
 	return ignoreNotFound(err)
 }
 
@@ -394,5 +392,5 @@ func (l Ledger) recordOf(ctx context.Context, h *futago.SessionHead) (*work.Reco
 	if h.Work != "" {
 		return l.Stored(ctx, h.Work)
 	}
-	return l.legacyRecordOf(ctx, h)
+	return l.recordOfUnnamed(ctx, h)
 }

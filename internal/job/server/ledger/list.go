@@ -57,14 +57,13 @@ func (l Ledger) List(ctx context.Context, unit futago.JobID) (list []work.Unfini
 	if err != nil {
 		return nil, err
 	}
-	files, err := l.waitingFiles(ctx)
-	list = slices.DeleteFunc(slices.Concat(list, arrivals, files), func(w work.UnfinishedWork) bool { return unit != "" && w.Unit != unit })
-	nested, errNested := l.undecidedUnder(ctx, unit)
+	list = slices.DeleteFunc(slices.Concat(list, arrivals), func(w work.UnfinishedWork) bool { return unit != "" && w.Unit != unit })
+	nested, err := l.undecidedUnder(ctx, unit)
 	for _, e := range nested {
 		list = append(list, e.Listed(true))
 	}
 	slices.SortStableFunc(list, func(a, b work.UnfinishedWork) int { return a.Due.Compare(b.Due) })
-	return list, cmp.Or(err, errNested)
+	return list, err
 }
 
 // oweNew lists the jobs that a unit has gained, if it has also lost one that was owed, as by a rename.

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -149,7 +148,7 @@ func (l Ledger) weighFiles(ctx context.Context, r *work.Record, latest futago.Pe
 // accountsOfHosts names the account of each host that a moving node may have had in the lost time.
 func (l Ledger) accountsOfHosts(id futago.FacilityID) (names []string) {
 	nodes := l.Machine.Index()
-	if node, _ := nodes.Node(id); len(node.HostNames) < 2 || l.Machine.Version() < clusterversion.V8 {
+	if node, _ := nodes.Node(id); len(node.HostNames) < 2 {
 		return nil
 	}
 	l.Machine.FindAgent(func(agent *futago.Agent) bool {

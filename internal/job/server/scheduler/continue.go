@@ -14,22 +14,8 @@ import (
 	"github.com/futago/futago/internal/job/engine"
 	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/task"
 )
-
-// keepsResults reports whether a session can name its work, and begin with the results of others.
-func keepsResults(replica *task.Replica) bool {
-	return replica.Machine.Version() >= clusterversion.V4
-}
-
-// storable leaves out the work of a new session if the log cannot have it yet. It is derived again when it is read.
-func storable(replica *task.Replica, js *futago.JobSession) *futago.JobSession {
-	if !keepsResults(replica) && !js.Work.Continues {
-		js.Work = nil
-	}
-	return js
-}
 
 func members(replica *task.Replica) work.Members { return replica.Machine.Index().Members }
 

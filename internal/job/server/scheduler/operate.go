@@ -34,8 +34,7 @@ func (s *Scheduler) Operate(ctx context.Context, r Request, op futago.JobOperati
 	case batch.Resume:
 		return s.resume(ctx, r, session, op)
 	case futago.JobVerbStart, futago.JobVerbEnd:
-		op, err = withOldPreconditions(r.Replica, session, op)
-		if err == nil && session.Start.ClusterVersion >= clusterversion.V3 {
+		if session.Start.ClusterVersion >= clusterversion.V3 {
 			err = s.refuseOverruling(ctx, r, session, op)
 		}
 	default:
@@ -123,7 +122,7 @@ func refuseEnd(ctx context.Context, l ledger.Ledger, s *batch.Session, id futago
 // some of its jobs, or they are owed again. The error is that of [refuseGoingOn].
 func isOutdated(ctx context.Context, l ledger.Ledger, e *ledger.Entry, s *batch.Session) (bool, error) {
 	err := refuseGoingOn(ctx, l, s)
-	if err != nil || !keepsResults(l.Replica) {
+	if err != nil {
 		return isOvertaken(err), err
 	}
 	return isUndone(e.Record, s) || e.Undone(&s.Start.Unit) != nil, nil

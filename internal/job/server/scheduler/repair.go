@@ -248,8 +248,7 @@ func (x *repair) startUnknown(jobs []futago.JobID) (plan repairPlan, _ command.P
 		}
 	}
 	op := futago.JobOperation{Session: x.latest.Start.ID, Verb: futago.JobVerbStart, IfUnknown: true, Comment: x.op.Comment}
-	op, err := withOldPreconditions(x.Replica, x.latest, op)
-	err = cmp.Or(err, access.CheckOperation(&x.latest.Start, x.latest.Jobs, op, x.User))
+	err := access.CheckOperation(&x.latest.Start, x.latest.Jobs, op, x.User)
 	failedToo := func(r futago.SessionRun) bool { return r.Status == futago.JobAbnormal && slices.Contains(jobs, r.Job) }
 	if x.latest.Start.ClusterVersion >= clusterversion.V6 && slices.ContainsFunc(x.latest.Runs, failedToo) {
 		op.Verb = batch.Resume

@@ -83,7 +83,7 @@ func (s *Scheduler) start(ctx context.Context, replica *task.Replica, o engine.O
 		err = continueNested(ctx, ledger.Ledger{Replica: replica}, &js)
 	}
 	if err == nil {
-		err = s.env.Propose(ctx, replica, task.NewID(), &command.StartSession{Session: *storable(replica, &js)})
+		err = s.env.Propose(ctx, replica, task.NewID(), &command.StartSession{Session: js})
 	}
 	switch futago.CodeOf(err) {
 	case futago.CodeInvalid, futago.CodeNotFound:
@@ -158,18 +158,14 @@ func checkNesting(ctx context.Context, replica *task.Replica, o engine.Order) (d
 // Prepare builds a session from the unit's current definition, on any manager. The session ID
 // derives from the proposal ID, so a repeated request names the same session.
 func (s *Scheduler) Prepare(ctx context.Context, replica *task.Replica, id command.ID, start futago.JobStart, trigger futago.JobTrigger) (futago.JobSession, error) {
-	js, err := s.prepare(ctx, replica, id, start, trigger, "")
-	if err != nil {
-		return js, err
-	}
-	return *storable(replica, &js), nil
+	return s.prepare(ctx, replica, id, start, trigger, "")
 }
 
 func sessionID(id command.ID) string {
 	return strings.ToLower(base32.StdEncoding.EncodeToString(id[:5]))
 }
 
-// prepare is Prepare with the session's work at any cluster version. day, unless empty, overrides the business day.
+// prepare is Prepare for a business day, or for the current one if day is empty.
 func (s *Scheduler) prepare(ctx context.Context, replica *task.Replica, id command.ID, start futago.JobStart, trigger futago.JobTrigger, day string) (none futago.JobSession, err error) {
 	u, err := replica.Store.JobUnit(ctx, start.Unit)
 	if err != nil {
@@ -200,7 +196,7 @@ func (s *Scheduler) prepare(ctx context.Context, replica *task.Replica, id comma
 		return js, err
 	}
 	js.Day = cmp.Or(day, js.Day)
-	if s.env.Memory != nil && replica.Machine.Version() >= clusterversion.V4 {
+	if s.env.Memory != nil {
 		js.RunLimit = runLimit(s.env.Memory(), countRuns(nodes, &u.Job, start.Job))
 	}
 	var parent store.Session
@@ -214,7 +210,7 @@ func (s *Scheduler) prepare(ctx context.Context, replica *task.Replica, id comma
 		}
 	}
 	js.Work, err = ledger.Ledger{Replica: replica}.Identify(ctx, &js) // before the dates replace their variables
-	if err != nil || replica.Machine.Version() < clusterversion.V2 {
+	if err != nil {
 		return js, err
 	}
 	inheritFile(&parent, &js)

@@ -89,7 +89,7 @@ func (s *Scheduler) prepareDay(ctx context.Context, r Request, start *Manual, kn
 	if !runs || err != nil {
 		return nil, err
 	}
-	return storable(r.Replica, &js), nil
+	return &js, nil
 }
 
 // attachFileOfDay checks and attaches the file of a session with --day that is an attempt at stored work.
@@ -177,7 +177,7 @@ func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start 
 		return false, nil
 	case e.Doubted() && !req.Again:
 		return false, refuseDoubted(e)
-	case req.Missing || (unfinished && !req.Again && keepsResults(l.Replica)):
+	case req.Missing || (unfinished && !req.Again):
 		*js, day.Continues = next, e.ID
 		notes = append(notes, continues(e.Record, plan), redoes(plan), e.Caution())
 		err = cmp.Or(refusal, refuseOverlap(ctx, l, e))

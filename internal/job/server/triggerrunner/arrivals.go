@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/job/server/scheduler"
 	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -41,10 +40,6 @@ type arrivals struct {
 
 	expired     time.Time // when histories were last expired
 	expiredUpTo string    // the last key that was read then
-}
-
-func (r *Runner) recordsArrivals() bool {
-	return r.replica.Machine.Version() >= clusterversion.V6
 }
 
 // loadArrivals reads the queues. The caller holds mu.
@@ -88,7 +83,7 @@ func (r *Runner) recordArrival(ctx context.Context, f foundFile) (err error) {
 	}
 	x.ID = work.ArrivalID(&f.FileFound)
 	entry, err := r.arrivalEntry(ctx, a, &f, x)
-	if err := cmp.Or(err, r.noteBacklog(ctx, &f.FileFound, nil)); err != nil {
+	if err != nil {
 		return err
 	}
 	defer func() { r.invalidateOn(err) }()
@@ -242,13 +237,11 @@ func (r *Runner) attach(ctx context.Context, a *activeTrigger, arrival string, j
 		return workfact.CalendarClosed.Error(futago.CodeInvalid, work.Names(closed))
 	}
 	js.Work.ID = arrival
-	if r.replica.Machine.Version() >= clusterversion.V7 {
-		waiting, _, err := work.Waiting.Get(ctx, r.replica.Records(), arrival)
-		if err != nil {
-			return err
-		}
-		js.Work.Arrived = waiting.Since
+	waiting, _, err := work.Waiting.Get(ctx, r.replica.Records(), arrival)
+	if err != nil {
+		return err
 	}
+	js.Work.Arrived = waiting.Since
 	js.Work.File, _, err = l.SessionFile(ctx, work.New(js))
 	if js.Work.File != nil {
 		js.Work.File.EachChange = a.File.Changed

@@ -86,7 +86,7 @@ func (r *Runner) noteChanged(ctx context.Context, in *consumed.Report, b *record
 			return err
 		}
 		first := !entry.Changed
-		entry.File, entry.Changed = in.Changed[path], r.recordsArrivals()
+		entry.File, entry.Changed = in.Changed[path], true
 		taken, err := r.takenAsIs(ctx, entry)
 		if err := cmp.Or(err, consumedFiles.Put(b, key+path, entry)); err != nil {
 			return err

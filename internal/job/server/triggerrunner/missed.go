@@ -9,23 +9,13 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
 
-func (r *Runner) recordsMisses() bool {
-	return r.replica.Machine.Version() >= clusterversion.V4
-}
-
 // reportMisses completes an entry with a step's reports and the records of its missed starts.
-// Reports have facts only if each of those starts has a record or is reported to have none.
 func (r *Runner) reportMisses(ctx context.Context, e *command.StepTrigger, a *activeTrigger, step trigger.Step, state work.State) error {
 	e.Reports, e.Facts, e.Missed = step.Reports, step.Facts, nil
-	if !r.recordsMisses() {
-		e.Facts = nil
-		return nil
-	}
 	for _, miss := range step.Missed {
 		start := futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(miss.Cause.Values)}
 		record, err := r.scheduler.Missed(ctx, r.replica, start, miss, state)
@@ -46,7 +36,7 @@ func (r *Runner) reportMisses(ctx context.Context, e *command.StepTrigger, a *ac
 
 // noteRestore records the runs that a schedule had due between a backup and its restore. The caller holds mu.
 func (r *Runner) noteRestore(ctx context.Context, a *activeTrigger) error {
-	if a.checked || a.Event != nil || !r.recordsMisses() {
+	if a.checked || a.Event != nil {
 		return nil
 	}
 	a.checked = true
@@ -74,5 +64,5 @@ func (r *Runner) everyRunCounts(ctx context.Context, a *activeTrigger) (bool, er
 		return false, nil
 	}
 	everyRun, _ := work.Counting(&u)
-	return everyRun && r.recordsMisses(), err
+	return everyRun, err
 }

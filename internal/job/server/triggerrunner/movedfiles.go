@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/evidence"
@@ -34,7 +33,7 @@ func (r *Runner) recordConsumed(ctx context.Context, b *record.Batch, w futago.F
 func (r *Runner) recordLostID(ctx context.Context, h ledger.History, i int, id string) error {
 	arrival := &h.Arrivals[i]
 	isKnown := arrival.Work == id || slices.Contains(arrival.LostAs, id)
-	if isKnown || len(arrival.LostAs) >= maxHistory || r.replica.Machine.Version() < clusterversion.V8 {
+	if isKnown || len(arrival.LostAs) >= maxHistory {
 		return nil
 	}
 	arrival.LostAs = append(arrival.LostAs, id)

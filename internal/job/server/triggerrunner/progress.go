@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/trigger"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/consumed"
 )
@@ -22,7 +21,7 @@ const (
 	consumedFiles = ledger.ConsumedFiles
 )
 
-// ClaimFiles makes an agent the holder of a record, and returns it. Below cluster version 5 there is none.
+// ClaimFiles makes an agent the holder of a record, and returns it. A watch that is not in force has none.
 func (r *Runner) ClaimFiles(ctx context.Context, c consumed.Claim) (rec consumed.Record, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -32,7 +31,7 @@ func (r *Runner) ClaimFiles(ctx context.Context, c consumed.Claim) (rec consumed
 	key := consumed.Key(c.Watch)
 	current := (*r.watches.Load())[c.Watch.Facility]
 	i := slices.IndexFunc(current, func(w futago.FileWatch) bool { return consumed.Key(w) == key })
-	if i < 0 || r.replica.Machine.Version() < clusterversion.V5 {
+	if i < 0 {
 		return rec, nil
 	}
 	c.Watch = current[i] // the agent may not have received an edit yet
@@ -41,10 +40,8 @@ func (r *Runner) ClaimFiles(ctx context.Context, c consumed.Claim) (rec consumed
 		return rec, err
 	}
 	next := rec.After(c)
-	if r.recordsArrivals() {
-		next.Watch = c.Watch
-	}
-	if r.recordsArrivals() && rec.Epoch == 0 {
+	next.Watch = c.Watch
+	if rec.Epoch == 0 {
 		next.Added = r.clock()
 	}
 	if next != rec.Holder {

@@ -65,7 +65,7 @@ func (r *Runner) pruneProgress(ctx context.Context, states []futago.TriggerState
 
 // keepRecord notes the watch of a record that is in force, perhaps again.
 func (r *Runner) keepRecord(ctx context.Context, h consumed.Holder, w futago.FileWatch) error {
-	if !r.recordsArrivals() || (h.Watch == w && h.Removed.IsZero() && !h.Added.IsZero()) {
+	if h.Watch == w && h.Removed.IsZero() && !h.Added.IsZero() {
 		return nil
 	}
 	if !h.Removed.IsZero() {

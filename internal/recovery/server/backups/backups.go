@@ -151,9 +151,6 @@ type result struct {
 }
 
 func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	w, view := &worker{Runner: r, replica: replica, states: map[string]*state{}}, task.WatchAll(retention.BackupSchedules.Records())
 	docs, err := replica.Records().Scan(ctx, string(states), record.Range{})
 	for _, d := range docs {

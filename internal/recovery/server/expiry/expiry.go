@@ -75,9 +75,6 @@ func (e Enforcer) on(r *task.Replica) *worker {
 // repeat calls work at an interval, when the policy changes, and when a jump of the clock is confirmed.
 func (e Enforcer) repeat(ctx context.Context, name string, interval time.Duration, work func(*worker, context.Context) error) {
 	e.Env.Loop(ctx, name, func(ctx context.Context, r *task.Replica) error {
-		if !r.AwaitRecords(ctx) {
-			return nil
-		}
 		w := e.on(r)
 		var last, lastDate time.Time
 		for ; ctx.Err() == nil; task.Sleep(ctx, task.Beat(sizeInterval)) {

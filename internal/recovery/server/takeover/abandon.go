@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/internal/task"
@@ -26,11 +25,8 @@ type Other struct {
 }
 
 // Lacking returns the period in which only the other history knows what happened. It returns nil if
-// a takeover has recorded that loss already, and below cluster version 6, whose log cannot record it.
+// a takeover has recorded that loss already.
 func Lacking(ctx context.Context, r *task.Replica, other Other) (*futago.Period, error) {
-	if r.Machine.Version() < clusterversion.V6 {
-		return nil, nil
-	}
 	shared, err := lost.LastShared(ctx, r.Store, other.Milestones)
 	switch {
 	case err != nil:

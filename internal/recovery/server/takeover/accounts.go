@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/task"
 )
 
@@ -79,15 +78,8 @@ func (a *Accounts) Run(ctx context.Context) {
 	a.env.Loop(ctx, "agents' accounts", a.round)
 }
 
-func keepsEvidence(r *task.Replica) bool {
-	return r.Machine.Version() >= clusterversion.V7
-}
-
 func (a *Accounts) round(ctx context.Context, r *task.Replica) error {
 	defer task.Sleep(ctx, task.Beat(accountInterval))
-	if !keepsEvidence(r) {
-		return nil
-	}
 	lost, err := a.recentLosses(ctx, r)
 	if err != nil {
 		return err

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/internal/replica/record"
@@ -26,17 +25,15 @@ const decisionInterval = time.Minute
 func LosesHistory(t groupdef.Takeover) bool { return t.ID != "" && !t.Complete }
 
 // Record logs that a takeover has lost a part of the history. No leader task may run before it
-// returns. Below cluster version 6 the log has no such entry.
+// returns.
 func Record(ctx context.Context, env task.Env, t groupdef.Takeover) {
 	ctx, done := context.WithCancel(ctx)
 	defer done()
 	if t.At.IsZero() {
 		t.At = env.Now().UTC()
 	}
-	env.Loop(ctx, "forced takeover", func(ctx context.Context, r *task.Replica) (err error) {
-		if r.Machine.Version() >= clusterversion.V6 {
-			err = env.Propose(ctx, r, task.NewID(), command.Of(entry.LoseHistory{Takeover: t.ID, At: t.At}))
-		}
+	env.Loop(ctx, "forced takeover", func(ctx context.Context, r *task.Replica) error {
+		err := env.Propose(ctx, r, task.NewID(), command.Of(entry.LoseHistory{Takeover: t.ID, At: t.At}))
 		if err == nil {
 			done()
 		}
@@ -85,7 +82,7 @@ func decisionsAfterRevert(ctx context.Context, r *task.Replica) ([]*futago.Fact,
 	return []*futago.Fact{clusterfact.LostWork.New(since.UTC().Format(time.RFC3339), unknown)}, err
 }
 
-// heldSessions counts those that need a release or a stop: of job channels, and below cluster version 7 all.
+// heldSessions counts those that need a release or a stop: of job channels, and all after a loss from before 0.7.0.
 func heldSessions(ctx context.Context, r *task.Replica, gap lost.Gap) (held int, _ error) {
 	for q := (futago.SessionQuery{Open: true, Limit: futago.MaxPage}); ; {
 		page, err := r.Store.Sessions(ctx, q)

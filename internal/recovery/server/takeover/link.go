@@ -52,7 +52,7 @@ func Handler(env func() task.Env, leads func() error) http.HandlerFunc {
 	}
 }
 
-// Present calls [Lacking] or [Abandon] on the leader, which must support cluster version 6.
+// Present calls [Lacking] or [Abandon] on the leader.
 func Present(ctx context.Context, d *link.Dialer, leader futago.MemberID, other Other, abandon bool) (*futago.Period, error) {
 	body, err := json.Marshal(request{other, abandon})
 	if err != nil {

@@ -27,7 +27,7 @@ func (a *Accounts) Take(ctx context.Context, agent futago.Agent, in *evidence.Ac
 	}
 	current, former, errServed := a.agents.Served(agent)
 	lost, errLosses := a.recentLosses(ctx, r)
-	if err := cmp.Or(errServed, errLosses); err != nil || !keepsEvidence(r) || !samePeriod(lost, in.Lost) { // it is asked again
+	if err := cmp.Or(errServed, errLosses); err != nil || !samePeriod(lost, in.Lost) { // it is asked again
 		return err
 	}
 	isOwn := func(node futago.FacilityID) bool {

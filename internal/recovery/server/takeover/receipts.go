@@ -23,11 +23,11 @@ const (
 	maxCachedWorks = 10_000
 )
 
-// Receipt returns the proof of a start that was just granted. It is zero below cluster version 7, and if
+// Receipt returns the proof of a start that was just granted. It is zero if
 // the run cannot be read, which only costs the agent's record of it.
 func (a *Accounts) Receipt(ctx context.Context, r *task.Replica, name string) (receipt futago.RunReceipt) {
 	run, open := r.Machine.OpenRun(name)
-	if !open || !keepsEvidence(r) {
+	if !open {
 		return receipt
 	}
 	a.noteKnown(run.Agent, run.Request)
@@ -78,7 +78,7 @@ func (a *Accounts) needsCheck(agent futago.Agent, receipt futago.RunReceipt) boo
 
 // CheckStart records a revert that an agent's newest receipt shows, before that agent gets another start.
 func (a *Accounts) CheckStart(ctx context.Context, r *task.Replica, agent futago.Agent, receipt futago.RunReceipt) error {
-	if !keepsEvidence(r) || !a.needsCheck(agent, receipt) {
+	if !a.needsCheck(agent, receipt) {
 		return nil
 	}
 	select {

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/task"
 )
@@ -43,8 +42,7 @@ func (w *worker) detach() {
 	}
 	plain.preamble, plain.runName = preambleOf(&w.order, &w.session), w.name // a new leader does not call open
 	plain.grace = cmp.Or(w.order.Grace.D(), defaultGrace)
-	replicable := w.replica.Machine.Version() >= clusterversion.V5
-	allowed := replicable && !plain.bare && len(w.secrets) == 0 && w.order.Task == nil
+	allowed := !plain.bare && len(w.secrets) == 0 && w.order.Task == nil
 	w.host = &detachingHost{sshHost: plain, order: &w.order, allowed: allowed}
 }
 

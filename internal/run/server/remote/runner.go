@@ -74,9 +74,6 @@ type dispatcher struct {
 }
 
 func (r *Runner) serve(ctx context.Context, replica *task.Replica) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	if err := replica.Raft.VerifyRead(ctx); err != nil {
 		return err
 	}

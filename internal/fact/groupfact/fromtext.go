@@ -15,7 +15,7 @@ import (
 // reports of earlier releases. Each function here returns the fact beside a text, or else converts
 // the text. The wording is that of those releases, whatever the declarations say now.
 
-var legacy = sync.OnceValue(func() (p struct{ failure, arrival, reaction, departure, hostCaused, firstFailure, barred *regexp.Regexp }) {
+var wording = sync.OnceValue(func() (p struct{ failure, arrival, reaction, departure, hostCaused, firstFailure, barred *regexp.Regexp }) {
 	p.failure = regexp.MustCompile(`^(?:monitor (\S+) (?:has )?failed|it could not be started)`)
 	p.arrival = regexp.MustCompile(`(?s)^(?:([^;:]*); )?it (starts on|resumes on|restarts on|fails over to) (\w+)(?:\. Cause: (.*))?$`)
 	p.reaction = regexp.MustCompile(`(?s)^it (?:(moves to|stays on) (\w+))?.*?, (?:because|though) ((?:monitor \S+ failed|it could not be started).*)`)
@@ -31,7 +31,7 @@ func OfFailure(text string, f *futago.Fact) *futago.Fact {
 	if f != nil {
 		return f
 	}
-	switch match := legacy().failure.FindStringSubmatch(text); {
+	switch match := wording().failure.FindStringSubmatch(text); {
 	case match == nil:
 		return fact.Output(text)
 	case match[1] == "":
@@ -49,14 +49,14 @@ func OfStep(text string, f *futago.Fact) *futago.Fact {
 	if text == "it was made" { // apply writes this
 		return Created.New()
 	}
-	if match := legacy().arrival.FindStringSubmatch(text); match != nil {
+	if match := wording().arrival.FindStringSubmatch(text); match != nil {
 		kind := map[string]*fact.Kind{"starts on": Starts, "resumes on": Resumes, "restarts on": Restarts, "fails over to": FailsOver}[match[2]]
 		return kind.Recorded(text, match[3], fact.Output(match[1]), fact.Output(match[4]))
 	}
-	if match := legacy().departure.FindStringSubmatch(text); match != nil {
+	if match := wording().departure.FindStringSubmatch(text); match != nil {
 		return Left.Recorded(text, nil, fact.Output(match[1]))
 	}
-	if match := legacy().hostCaused.FindStringSubmatch(text); match != nil {
+	if match := wording().hostCaused.FindStringSubmatch(text); match != nil {
 		return LeavesHost.Recorded(text, hostCause(match[1], match[2], match[3]))
 	}
 	if stay, found := strings.CutPrefix(text, "it stays on "); found {
@@ -65,7 +65,7 @@ func OfStep(text string, f *futago.Fact) *futago.Fact {
 			return Stays.Recorded(text, host, fact.Output(obstacle))
 		}
 	}
-	switch match := legacy().reaction.FindStringSubmatch(text); {
+	switch match := wording().reaction.FindStringSubmatch(text); {
 	case match == nil || strings.HasPrefix(text, "it runs again"):
 		return fact.Output(text)
 	case match[1] == "moves to":
@@ -92,22 +92,8 @@ func OfBar(text string, f *futago.Fact) *futago.Fact {
 	if f != nil {
 		return f
 	}
-	if match := legacy().barred.FindStringSubmatch(text); match != nil && !strings.HasPrefix(text, "group ") {
+	if match := wording().barred.FindStringSubmatch(text); match != nil && !strings.HasPrefix(text, "group ") {
 		return BarOrdered.Recorded(text, match[1], match[2])
-	}
-	return fact.Output(text)
-}
-
-// OfProblem returns the fact of a problem that the leader reports.
-func OfProblem(text string, f *futago.Fact) *futago.Fact {
-	if f != nil {
-		return f
-	}
-	if match := legacy().hostCaused.FindStringSubmatch(text); match != nil {
-		return NowhereToGo.Recorded(text, hostCause(match[1], match[2], match[3]))
-	}
-	if strings.HasPrefix(text, "host ") && strings.Contains(text, " has still not been fenced") {
-		return NotFenced.Recorded(text)
 	}
 	return fact.Output(text)
 }
@@ -152,7 +138,7 @@ func OfEvent(t *futago.Trap) *futago.Fact {
 	}
 	about, text, _ := strings.Cut(t.Message, ": ")
 	if host, found := strings.CutPrefix(about, "host "); found {
-		return HostReport.Recorded(t.Message, host, legacyHostStep(text))
+		return HostReport.Recorded(t.Message, host, ofHostStep(text))
 	}
 	step := OfStep(text, nil)
 	if monitor := FailedMonitor(OfFailure(text, nil)); monitor != "" {
@@ -161,7 +147,7 @@ func OfEvent(t *futago.Trap) *futago.Fact {
 	return Report.Recorded(t.Message, strings.TrimPrefix(about, "group "), step)
 }
 
-func legacyHostStep(text string) *futago.Fact {
+func ofHostStep(text string) *futago.Fact {
 	_, report, found := strings.Cut(text, "): group ")
 	if !found || !strings.HasPrefix(text, "it is barred ") {
 		return fact.Output(text)
@@ -176,7 +162,7 @@ func OfDownAlert(message string, f *futago.Fact) *futago.Fact {
 	if f != nil {
 		return f
 	}
-	failure := OfFailure(legacy().firstFailure.FindString(message), nil)
+	failure := OfFailure(wording().firstFailure.FindString(message), nil)
 	statement, _, _ := strings.Cut(message, ": ")
 	switch {
 	case strings.HasPrefix(statement, "host "):

@@ -9,29 +9,29 @@ import (
 	"github.com/futago/futago/agent/internal/crashloop"
 )
 
-// legacyHistory is what 0.7.0 stored for each container that it had seen running.
-type legacyHistory struct {
+// containerHistory is what 0.7.0 stored for each container that it had seen running.
+type containerHistory struct {
 	RestartCount int `json:"restart_count"`
 	crashloop.Counter
 	Crashed time.Time `json:"crashed,omitzero"`
 }
 
-// legacyEngines reads the file of 0.7.0, which has the histories by socket and ID.
-func legacyEngines(dir string) map[string]*engine {
-	var sockets map[string]map[string]legacyHistory
+// readContainerHistories reads the file of 0.7.0, which has the histories by socket and ID.
+func readContainerHistories(dir string) map[string]*engine {
+	var sockets map[string]map[string]containerHistory
 	doc, _ := os.ReadFile(filepath.Join(dir, "containers.json")) // most agents have none
 	_ = json.Unmarshal(doc, &sockets)                            // a damaged file has no history
 	engines := map[string]*engine{}
 	for socket, histories := range sockets {
-		engines[socket] = &engine{Legacy: histories}
+		engines[socket] = &engine{Unassigned: histories}
 	}
 	return engines
 }
 
-// adoptLegacy gives each of those histories to the service of its container.
-func (e *engine) adoptLegacy(found *survey) {
+// adoptHistories gives each of those histories to the service of its container.
+func (e *engine) adoptHistories(found *survey) {
 	for name, seen := range found.newest {
-		old, known := e.Legacy[seen.id]
+		old, known := e.Unassigned[seen.id]
 		if !known {
 			continue
 		}
@@ -44,5 +44,5 @@ func (e *engine) adoptLegacy(found *survey) {
 			s.Run.end(old.Crashed, state.ExitCode, old.Crashed)
 		}
 	}
-	e.Legacy = nil
+	e.Unassigned = nil
 }
