@@ -27,12 +27,9 @@ func (m *Manager) awaitFloor(ctx context.Context) error {
 	if err != nil || have >= clusterversion.Floor {
 		return nil //nolint:nilerr // opening the database reports its damage
 	}
-	if peerIsLost := takeover.ForGroups(m.dir.Path()).ID != ""; peerIsLost {
-		return nil
-	}
 	for said := ""; ctx.Err() == nil; sleep(ctx, floorPoll) {
 		obstacle := m.floorObstacle(ctx, have)
-		if obstacle == nil {
+		if obstacle == nil || takeover.HasLostPeer(m.dir.Path()) {
 			return nil
 		}
 		err := clusterfact.BelowFloor.Error(futago.CodeIncompatible, obstacle)

@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/host/controllerlink"
 	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/recovery/diagnosis"
+	"github.com/futago/futago/internal/recovery/server/takeover"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 )
@@ -55,6 +56,8 @@ func (h *host) do(ctx context.Context, a diagnosis.Action) error {
 			}
 			return err
 		})
+	case diagnosis.GiveUpPeer:
+		return takeover.NoteLostPeer(dir)
 	case diagnosis.RenewVote:
 		return h.moveVote(ctx, httpapi.RegisterRequest{})
 	case diagnosis.MoveVote:

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/futago/futago/internal/fact/clusterfact"
 )
@@ -12,6 +13,11 @@ func (f *Facts) belowFloor() Plan {
 	canContinueAlone := f.Vote.Register && !f.Other.Answers && f.Status != nil
 	if !f.Lost || !canContinueAlone {
 		p.Person = "Stop every member, install this release on each, and start them. Or install the earlier release here again."
+		return p
+	}
+	if isHolder := f.Vote.State == VoteFine && strings.Contains(f.Vote.Holders, string(f.Member)); isHolder {
+		step := Step{GiveUpPeer, fmt.Sprintf("upgrade the data without manager %s", f.Member.Peer())}
+		p.Steps, p.Vouch, p.Loss = []Step{{Rest, "stop the manager process"}, step, f.starts()[0]}, true, nothing
 		return p
 	}
 	p = f.seize(p)

@@ -60,14 +60,15 @@ type Action string
 
 // The actions.
 const (
-	Rest      Action = "rest"       // end the manager process, and keep it from starting
-	Resume    Action = "resume"     // let it start
-	Start     Action = "start"      // start the controller
-	SetAside  Action = "set-aside"  // move the member's files aside
-	Join      Action = "join"       // join anew in the same place
-	Seize     Action = "seize"      // make this manager the only holder
-	RenewVote Action = "renew-vote" // make the register's record anew
-	MoveVote  Action = "move-vote"  // use another register
+	Rest       Action = "rest"         // end the manager process, and keep it from starting
+	Resume     Action = "resume"       // let it start
+	Start      Action = "start"        // start the controller
+	SetAside   Action = "set-aside"    // move the member's files aside
+	Join       Action = "join"         // join anew in the same place
+	Seize      Action = "seize"        // make this manager the only holder
+	GiveUpPeer Action = "give-up-peer" // open old data without the other manager
+	RenewVote  Action = "renew-vote"   // make the register's record anew
+	MoveVote   Action = "move-vote"    // use another register
 )
 
 // Step is one action with the sentence that tells an operator of it.
