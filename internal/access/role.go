@@ -13,7 +13,6 @@ import (
 
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -131,14 +130,6 @@ func checkLimit[T ~string](field string, list []T) error {
 // Limited reports whether the role names scopes, job units or OS users.
 func (r *Role) Limited() bool {
 	return r.Scopes != nil || r.Units != nil || r.RunAs != nil || len(r.parts) > 1
-}
-
-// MinVersion implements [clusterversion.Gated]. An earlier manager would not apply the limits to groups.
-func (r Role) MinVersion() clusterversion.Version {
-	if r.Limited() && r.Grants("groups", Read) {
-		return clusterversion.V7
-	}
-	return clusterversion.V1
 }
 
 // Grants reports whether the role has at least this level for a kind.

@@ -16,7 +16,7 @@ type TokenUse struct {
 	Refused time.Time `json:"refused,omitzero"`
 }
 
-// TokenUses is written from cluster version 5, in TokenSequence.
+// TokenUses is written in TokenSequence.
 const (
 	TokenUses     record.Class[TokenUse] = "token use"
 	TokenSequence string                 = "token uses"

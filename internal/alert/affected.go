@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // MaxAffected is how many nodes, and how many outer units, an alert lists.
@@ -22,9 +21,6 @@ type Affected struct {
 
 // affect stores what a signal affects.
 func (s *State) affect(a *Alert, next Affected) {
-	if s.Version < clusterversion.V5 {
-		return
-	}
 	if next.Pair != "" {
 		s.affectPair(a, next)
 		return
@@ -42,7 +38,7 @@ func (s *State) affect(a *Alert, next Affected) {
 // renew ends what has kept an alert quiet, and reports whether there was any such thing.
 func (s *State) renew(a *Alert, now time.Time) bool {
 	quiet := a.Ack != nil || a.HasOwnSilence()
-	if !quiet || s.Version < clusterversion.V5 {
+	if !quiet {
 		return false
 	}
 	a.Ack = nil

@@ -44,8 +44,7 @@ type Alert struct {
 	Event       uint64            `json:"event,omitempty"`
 	// EventAt shows that the node was up, whatever an older alert says.
 	EventAt time.Time `json:"event_at,omitzero" doc:"When a rule last matched an event for it."`
-	// Exceeded is absent, rather than empty, if an older release wrote the alert last. Such a
-	// leader drops the field when it rewrites the alert, so it is never out of date.
+	// Exceeded is stored also when it is empty, because releases up to 0.8.0 read a missing one from the message.
 	Exceeded []string `json:"exceeded,omitzero" doc:"The metrics of a monitor that are beyond a threshold and have not recovered."`
 	Exact    bool     `json:"exact,omitzero" doc:"An exact value of a disk was beyond a threshold, so an estimate cannot end the alert."`
 	// Count is the number of problem signals.
@@ -210,8 +209,6 @@ func (a *Alert) ending() string {
 	switch {
 	case a.Ending != "":
 		return a.Ending
-	case legacyEnding(a.Message) != "":
-		return legacyEnding(a.Message)
 	case a.Priority == Removed:
 		return string(Removed)
 	}

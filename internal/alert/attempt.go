@@ -256,7 +256,7 @@ func (s *State) abandon(now time.Time, d *Delivery) {
 }
 
 func (s *State) splittable(d *Delivery) bool {
-	return s.v3() && len(d.Alerts) > 1 && len(d.Parts) == 0 && len(s.outbox[d.Channel].list) < maxQueued
+	return len(d.Alerts) > 1 && len(d.Parts) == 0 && len(s.outbox[d.Channel].list) < maxQueued
 }
 
 // split replaces a message with two, so that one alert's text does not hold up the others.

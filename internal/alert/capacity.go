@@ -88,8 +88,7 @@ func (s *State) admit(now time.Time, sig Signal) bool {
 		return true
 	}
 	c.lost++
-	// Below version 3, a displaced alert would close as ok.
-	if verdict == share.Displaces && s.v3() {
+	if verdict == share.Displaces {
 		s.displace(s.live[c.newest(victim)], now)
 		return true
 	}

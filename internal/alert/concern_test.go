@@ -7,12 +7,11 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // report signals one problem of the check ping on node a, and returns the notices that were sent.
 func (w *world) report(concern alert.Concern, kind alert.SignalKind, p alert.Priority) (notices []alert.Notice) {
-	w.Version, w.sent = clusterversion.V7, nil
+	w.sent = nil
 	subject := alert.Subject{Source: alert.FromMonitor, Name: "ping", Node: "a", Concern: concern}
 	w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Subject: subject, Kind: kind, Priority: p}}})
 	w.settle()

@@ -85,7 +85,6 @@ func TestHideParents(t *testing.T) {
 
 func TestEndOfANotifiedAlertIsNotShownAsWithheld(t *testing.T) {
 	w := newWorld(t, atOnce)
-	w.Version = 3
 	w.play("a=critical > ops:a=critical", false)
 	w.config.Dependencies = newWorld(t, "dependencies: [{name: d, on: a, parents: gw}]").config.Dependencies
 	w.play("a=ok > ops:a=ok", false)

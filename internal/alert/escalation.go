@@ -51,7 +51,7 @@ func (s *State) count(p *policy, a *Alert, routes []*Route, w withholding) {
 				c.Since = a.toldAt
 			}
 			a.Clocks = append(a.Clocks, c)
-			if step := r.Escalate[0]; s.v3() && len(a.Clocks) == 1 {
+			if step := r.Escalate[0]; len(a.Clocks) == 1 {
 				s.log(a, p.now, "route "+r.Name+" escalates to "+cell(step.Channels)+" after "+step.After.D().String()+" unless the alert is acknowledged")
 			}
 			s.touch(a)

@@ -2,13 +2,11 @@ package alert
 
 import (
 	"time"
-
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // noteEvent is called before the alert of a rule takes the text of a signal.
 func (s *State) noteEvent(a *Alert, now time.Time, sig Signal) {
-	if a.Source != FromRule || sig.Event == 0 || s.Version < clusterversion.V7 {
+	if a.Source != FromRule || sig.Event == 0 {
 		return
 	}
 	a.EventAt = now
@@ -29,5 +27,5 @@ func (a *Alert) sentSince(cause *Alert) bool {
 
 // outdates reports whether the alert of a rule has another text than one that is sent.
 func (s *State) outdates(a *Alert, sent string) bool {
-	return a.Source == FromRule && a.Event != 0 && a.Open() && a.Message != sent && s.Version >= clusterversion.V7
+	return a.Source == FromRule && a.Event != 0 && a.Open() && a.Message != sent
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -26,7 +25,6 @@ type failures struct {
 	At    []time.Time `json:"at"`
 }
 
-// classFailures is written from cluster version 5.
 const classFailures record.Class[failures] = "alert failures"
 
 func (s *State) loadFailures(ctx context.Context, r record.Reader) error {
@@ -103,7 +101,7 @@ func (s *State) ease(a *Alert, now time.Time) {
 
 // noteWorst keeps the priority that an open alert leaves for a better one.
 func (s *State) noteWorst(a *Alert, next Priority) {
-	if s.v3() && next.Rank() < a.Priority.Rank() && a.Priority.Rank() > a.Worst.Rank() {
+	if next.Rank() < a.Priority.Rank() && a.Priority.Rank() > a.Worst.Rank() {
 		a.Worst = a.Priority
 	}
 }
@@ -122,9 +120,7 @@ func (s *State) recordFailures(f failures) {
 		return
 	}
 	s.failures[f.Subject] = f
-	if s.Version >= clusterversion.V5 {
-		put(s, classFailures, DocName(f.Alert), f)
-	}
+	put(s, classFailures, DocName(f.Alert), f)
 }
 
 // expireFailures forgets a bounded number of old records.
@@ -138,9 +134,7 @@ func (s *State) expireFailures(now time.Time) {
 			continue
 		}
 		delete(s.failures, subject)
-		if s.Version >= clusterversion.V5 {
-			classFailures.Delete(&s.batch, DocName(f.Alert))
-		}
+		classFailures.Delete(&s.batch, DocName(f.Alert))
 		left--
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // grouping is what the alerts of one of a route's groups have in common.
@@ -47,8 +45,7 @@ func (s *State) groupKey(d due) string {
 	if i := d.alert.notified(d.channel); i >= 0 {
 		return d.alert.Notified[i].Group
 	}
-	keyed := s.traits[d.channel].Grouped && s.Version >= clusterversion.V5
-	if !keyed || d.alert.Priority == Info || d.route.ungrouped() {
+	if !s.traits[d.channel].Grouped || d.alert.Priority == Info || d.route.ungrouped() {
 		return ""
 	}
 	g := s.policy.groupingOf(d)

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // Hold is what withholds an alert for now. An alert that no route selects has none.
@@ -24,20 +23,6 @@ const (
 	holdMaintenance    Hold = "maintenance"
 	holdPlanned        Hold = "planned"
 )
-
-// MinVersion implements [clusterversion.Gated].
-func (h Hold) MinVersion() clusterversion.Version {
-	if h == holdPlanned {
-		return clusterversion.V8
-	}
-	if h == holdMaintenance {
-		return clusterversion.V7
-	}
-	if h == holdCauseOpen || h == holdDisplaced {
-		return clusterversion.V4
-	}
-	return clusterversion.V1
-}
 
 // ofCause reports whether the hold applies only to the channels that know the alert's cause.
 func (h Hold) ofCause() bool {
@@ -96,10 +81,8 @@ func (s *State) withheld(p *policy, a *Alert, routes []*Route) withholding {
 		return planned
 	case w.reason != "" && !slices.ContainsFunc(channels, w.allows):
 		w.only = nil
-	case p.awaitsCause(a, b) && s.v3():
-		return withholding{hold: holdParentCheck, reason: "waiting in case the node or its parents are down"}
 	case p.awaitsCause(a, b):
-		return withholding{hold: holdParentCheck, reason: awaitingParents}
+		return withholding{hold: holdParentCheck, reason: "waiting in case the node or its parents are down"}
 	case p.awaitsPoll(a):
 		return withholding{hold: holdParentCheck, reason: "waiting for a poll of the device"}
 	case waiting != nil:
@@ -116,9 +99,9 @@ func (s *State) noteCauses(a *Alert, now time.Time, b blocking) {
 		return
 	}
 	causeEnded := len(b.causes) < a.Causes || a.Blocked && !blocked
-	if causeEnded || !s.v3() { // see restoreWithheldFrom
+	if causeEnded {
 		a.HoldUntil = now.Add(b.wait)
-		a.Stale = a.Source == FromMonitor && s.v3()
+		a.Stale = a.Source == FromMonitor
 	}
 	a.Blocked, a.Causes = blocked, len(b.causes)
 	s.touch(a)

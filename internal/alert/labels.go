@@ -9,7 +9,6 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/text/credential"
 )
 
@@ -94,7 +93,7 @@ func variableLabels(nodes *node.Index, id string) map[string]string {
 
 // moreLabels returns [Notice.MoreLabels] for a channel. The first notice to an Alertmanager fixes what all of them get.
 func (s *State) moreLabels(a *Alert, channel string) map[string]string {
-	if a.Labels != nil || s.Version < clusterversion.V6 {
+	if a.Labels != nil {
 		return nil
 	}
 	more := a.scrapeLabels(s.policy.Nodes)

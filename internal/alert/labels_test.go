@@ -153,19 +153,6 @@ func TestLongLabelsLeaveTheShortOnes(t *testing.T) {
 	}
 }
 
-func TestOpenAlertGetsItsLabelsAfterTheUpgrade(t *testing.T) {
-	w := newWorld(t, atOnce)
-	w.Version = 3
-	w.post("alertname=A,team=ops")
-	before := must(alert.Get(t.Context(), &w.log, 1))
-	w.failover()
-	sent := w.post("alertname=A,team=ops")
-	after := must(alert.Get(t.Context(), &w.log, 1))
-	if sent != "" || before.Labels != nil || after.Subject != before.Subject || after.Key != "team=ops" || after.Labels["team"] != "ops" {
-		t.Errorf("sent %q; %+v became %+v", sent, before, after)
-	}
-}
-
 func TestTitleHasTheOwnNode(t *testing.T) {
 	for _, c := range []struct {
 		key, want string

@@ -48,18 +48,20 @@ func (e *liveEntry) alert(ctx context.Context, r record.Reader) (*Alert, error) 
 	if err := json.Unmarshal(doc, a); err != nil {
 		return nil, fmt.Errorf("alert %d: %w", e.id, err)
 	}
-	a.Restore()
 	e.kept.Store(a)
 	return a, nil
 }
 
-// readAlert returns an open or resolved alert, restored, or nil if there is none.
+// readAlert returns an open or resolved alert, or nil if there is none.
 func readAlert(ctx context.Context, r record.Reader, id uint64) (*Alert, error) {
-	a, found, err := firstOf(ctx, r, id, Live, Archive)
+	a, found, err := Live.Get(ctx, r, DocName(id))
+	if err == nil && !found {
+		a, found, err = Archive.Get(ctx, r, DocName(id))
+		a.completeFromText() // history is not migrated
+	}
 	if err != nil || !found {
 		return nil, err
 	}
-	a.Restore()
 	return &a, nil
 }
 

@@ -49,14 +49,12 @@ func TestStrictRouteSendsOnlyItsPriorities(t *testing.T) {
 		"a=warning > ops:a=warning; a=again a=again > boss:a=critical boss:a=critical; a=unknown",
 	} {
 		w := newWorld(t, routes)
-		w.Version = 3
 		w.play(script, false)
 	}
 }
 
 func TestRouteSendsOnlyTheEndsThatItAsksFor(t *testing.T) {
 	w := newWorld(t, `routes: [{name: a, channels: [boss, ops], ends: none, group_wait: 0s}, {name: b, channels: ops, ends: resolved, group_wait: 0s}]`)
-	w.Version = 3
 	const raise = "a=critical > boss:a=critical ops:a=critical; "
 	w.play(raise+"a=ok > ops:a=ok; "+raise+"a=removed; "+raise+"a=removed", false)
 	if n := len(must(alert.Live.Scan(t.Context(), &w.log, record.Range{}))); n != 0 {
@@ -66,7 +64,6 @@ func TestRouteSendsOnlyTheEndsThatItAsksFor(t *testing.T) {
 
 func TestNoticeHasTheTimeOfItsOccurrence(t *testing.T) {
 	w, got := newWorld(t, atOnce), ""
-	w.Version = 3
 	w.reply = func(d alert.Delivery) alert.Attempt {
 		for _, n := range d.Alerts {
 			got += n.At().Format(" 15:04")

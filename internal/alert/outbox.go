@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -85,19 +84,8 @@ func (d *Delivery) place() uint64 { return cmp.Or(d.Order, d.Number) }
 // urgency is the rank of the worst notice, which is the first.
 func (d *Delivery) urgency() int { return max(0, d.Alerts[0].Priority.Rank()) }
 
-// store writes a delivery. Below version 3, its finished parts are known only until a failover.
 func (s *State) store(class record.Class[Delivery], d *Delivery) {
-	stored := *d
-	if s.Version < clusterversion.V6 {
-		stored.Alerts = noticesBelowV6(stored.Alerts)
-	}
-	if s.Version < clusterversion.V4 {
-		stored.Alerts = noticesBelowV4(stored.Alerts)
-	}
-	if !s.v3() {
-		stored.Parts, stored.Partial = nil, false
-	}
-	put(s, class, DocName(d.Number), stored)
+	put(s, class, DocName(d.Number), *d)
 }
 
 const jobStarted = "job-started"
@@ -289,7 +277,7 @@ func (s *State) PauseEnd(now time.Time) (end time.Time) {
 // outgoing returns a copy of a message with what has become known since it was queued.
 func (s *State) outgoing(now time.Time, q *queue, d *Delivery, only []string) Delivery {
 	out := *d
-	out.Alerts, out.Done, out.Only, out.ValidUntil = slices.Clone(d.Alerts), slices.Clone(d.Parts), only, s.validUntil(now)
+	out.Alerts, out.Done, out.Only, out.ValidUntil = slices.Clone(d.Alerts), slices.Clone(d.Parts), only, now.Add(renewLife)
 	out.Groups = s.groupsOf(&d.Message)
 	for i := range out.Alerts {
 		n := &out.Alerts[i]

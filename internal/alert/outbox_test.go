@@ -39,23 +39,21 @@ func refuse(node string) func(alert.Delivery) alert.Attempt {
 }
 
 func TestRefusedMessageBlocksOnlyItsSubject(t *testing.T) {
-	for _, version := range []uint32{2, 3} {
-		w := newWorld(t, pingOnly)
-		w.Version, w.reply = version, refuse("a")
-		w.play("a=critical b=warning > ops:b=warning; 1s; 4s; b=ok > ops:b=ok", false)
-		w.shows(1, "failing on ops: 403")
-		w.shows(2, "resolved after 5s")
-		if a := must(alert.Explain(t.Context(), &w.log, 1)); len(a.Notified) > 0 || w.failingChannels() != 1 {
-			t.Errorf("notified: %+v, with %d failing channels", a.Notified, w.failingChannels())
-		}
-		w.play("a=ok", false)
-		w.shows(1, "resolved after 5s, queued")
-		w.reply = nil
-		w.now = w.now.Add(time.Minute)
-		w.settle()
-		if len(w.sent) != 2 || w.sent[0].Alerts[0].EndedAt.IsZero() || w.sent[1].Status != alert.Resolved || w.failingChannels() != 0 {
-			t.Errorf("sent %+v", w.sent)
-		}
+	w := newWorld(t, pingOnly)
+	w.reply = refuse("a")
+	w.play("a=critical b=warning > ops:b=warning; 1s; 4s; b=ok > ops:b=ok", false)
+	w.shows(1, "failing on ops: 403")
+	w.shows(2, "resolved after 5s")
+	if a := must(alert.Explain(t.Context(), &w.log, 1)); len(a.Notified) > 0 || w.failingChannels() != 1 {
+		t.Errorf("notified: %+v, with %d failing channels", a.Notified, w.failingChannels())
+	}
+	w.play("a=ok", false)
+	w.shows(1, "resolved after 5s, queued")
+	w.reply = nil
+	w.now = w.now.Add(time.Minute)
+	w.settle()
+	if len(w.sent) != 2 || w.sent[0].Alerts[0].EndedAt.IsZero() || w.sent[1].Status != alert.Resolved || w.failingChannels() != 0 {
+		t.Errorf("sent %+v", w.sent)
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -32,7 +31,7 @@ func (x Affected) Moves(before Affected) bool {
 
 // affectPair stores the nodes of a pair's alert.
 func (s *State) affectPair(a *Alert, next Affected) {
-	if s.Version >= clusterversion.V7 && next.Moves(a.Affects) {
+	if next.Moves(a.Affects) {
 		a.Affects = next
 		s.policy.forget(a)
 	}
@@ -95,7 +94,7 @@ func (p *policy) noteMaintenance(current map[string]time.Time) {
 // in maintenance, so an alert about a group itself has none.
 func (s *State) maintainedNode(p *policy, a *Alert) string {
 	unaffected := len(p.maintained)+len(p.returned) == 0 && a.Hold != holdMaintenance
-	if unaffected || s.Version < holdMaintenance.MinVersion() {
+	if unaffected {
 		return ""
 	}
 	owners := a.owners()

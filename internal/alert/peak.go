@@ -3,8 +3,6 @@ package alert
 import (
 	"slices"
 	"time"
-
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // Peak is a state that an alert has left for a better one. Channels that were still waiting for
@@ -23,7 +21,7 @@ func (s *State) notePeak(a *Alert, next Priority) {
 	case a.Peak != nil && next.Rank() >= a.Peak.Priority.Rank():
 		a.Peak = nil
 	case a.Peak != nil, next.Rank() > a.Priority.Rank():
-	case a.Hold.ofCause() && s.Version >= clusterversion.V8: // the alert of its cause has told that
+	case a.Hold.ofCause(): // the alert of its cause has told that
 	case len(a.Earlier) > 0: // each occurrence is notified with its own priority
 	case !next.Closes() || slices.ContainsFunc(a.Notified, lower): // a first notice has the last problem anyway
 		a.Peak = &Peak{a.LastProblem(), a.ChangedAt, s.counters.Messages}

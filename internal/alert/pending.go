@@ -13,7 +13,7 @@ func (s *State) notePending(a *Alert, owed []due) {
 	}
 	slices.Sort(channels)
 	channels = slices.Compact(channels)
-	if s.v3() && !slices.Equal(channels, a.Pending) {
+	if !slices.Equal(channels, a.Pending) {
 		a.Pending, s.dirty[a.ID] = channels, true
 	}
 }

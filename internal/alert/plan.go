@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // maxChanges is how many alerts a batch may change before Plan leaves the rest for the next.
@@ -163,7 +162,7 @@ func (s *State) archive(a *Alert) {
 	s.capacity.release(a.ID)
 	s.dirty[a.ID] = true
 	Live.Delete(&s.batch, DocName(a.ID))
-	put(s, Archive, DocName(a.ID), s.storable(*a))
+	put(s, Archive, DocName(a.ID), *a)
 }
 
 // owesOccurrences reports whether earlier occurrences must be kept for the end of a silence or the like.
@@ -253,7 +252,7 @@ func (s *State) ownerNotices(p *policy, a *Alert, n Notified, routes []*Route) (
 		}
 		return list
 	}
-	outdated := a.Open() && a.Ack != nil && a.Ack.Owner != n.Owner && n.Lost == nil && s.Version >= clusterversion.V4
+	outdated := a.Open() && a.Ack != nil && a.Ack.Owner != n.Owner && n.Lost == nil
 	if !outdated || !a.Ack.ByLink && !traits.Acknowledges || traits.Job || traits.Renew || traits.Ownerless {
 		return nil
 	}

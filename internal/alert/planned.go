@@ -25,7 +25,6 @@ func (s *State) planned(p *policy, a *Alert) withholding {
 		return peer.Open() && (peer.Hold == holdSilence || peer.Hold == holdMaintenance || peer.Hold == holdPlanned)
 	}
 	switch {
-	case s.Version < holdPlanned.MinVersion():
 	case a.Condition == Restart:
 		isOverdue := a.Source == FromMonitor && passed(p.now, a.ChangedAt.Add(longestRestart), longestRestart)
 		if !a.NoData && !isOverdue && slices.ContainsFunc(s.conditions.of(a.Node, Restart), wasAnnounced) {
@@ -39,7 +38,7 @@ func (s *State) planned(p *policy, a *Alert) withholding {
 
 // awaitLink withholds a new alert if its port has just been enabled.
 func (s *State) awaitLink(a *Alert, now time.Time, sig Signal) {
-	if sig.JustEnabled && s.Version >= holdPlanned.MinVersion() {
+	if sig.JustEnabled {
 		s.withhold(a, now, whileNegotiating)
 	}
 }

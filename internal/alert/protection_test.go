@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // The limits are too large for a simulated cluster, so these two stories use only the state machine.
@@ -77,19 +76,19 @@ func TestListedTargetIsSelectedByBothNodes(t *testing.T) {
 
 func TestOpenAlertOfATargetKeepsItsNode(t *testing.T) {
 	w := newWorld(t, atOnce)
+	withoutTarget := alert.Signal{Subject: alert.Subject{Source: alert.FromMonitor, Name: "node", Node: "gw", Key: ":9100"}, Priority: alert.Warning}
+	w.Accept(w.now, alert.Input{Signals: []alert.Signal{withoutTarget}})
+	w.step("")
 	for _, s := range []struct {
-		version  clusterversion.Version
 		priority alert.Priority
 		want     string
 	}{
-		{clusterversion.V5, alert.Warning, "ops:gw:9100=warning"},
-		{clusterversion.V6, alert.Critical, "ops:gw:9100=critical"},
-		{clusterversion.V6, alert.OK, "ops:gw:9100=ok"},
-		{clusterversion.V6, alert.Critical, "ops:b:9100=critical"},
-		{clusterversion.V6, alert.OK, "ops:b:9100=ok"},
+		{alert.Critical, "ops:gw:9100=critical"},
+		{alert.OK, "ops:gw:9100=ok"},
+		{alert.Critical, "ops:b:9100=critical"},
+		{alert.OK, "ops:b:9100=ok"},
 	} {
 		w.failover()
-		w.Version = s.version
 		w.scrapeIs(s.priority)
 		got := w.step("")
 		if got != s.want {
@@ -108,15 +107,12 @@ func TestAlertmanagerKeepsItsFirstLabels(t *testing.T) {
 		}
 		return alert.Attempt{}
 	}
-	w.Version = clusterversion.V5
-	w.step("b#old=warning")
-	w.failover()
-	w.step("b#old=critical b#new=warning")
+	w.step("b#new=warning")
 	w.config.Nodes = node.New([]futago.Node{{ID: "b", Variables: map[string]string{"team": "web"}}}, nil)
 	w.failover()
 	w.step("2m")
-	w.step("b#old=ok b#new=ok b#next=warning")
-	want := map[uint64][]string{1: {""}, 2: {"db-east"}, 3: {"web"}}
+	w.step("b#new=ok b#next=warning")
+	want := map[uint64][]string{1: {"db-east"}, 2: {"web"}}
 	if !maps.EqualFunc(seen, want, slices.Equal) {
 		t.Errorf("got %v, want %v", seen, want)
 	}

@@ -198,12 +198,14 @@ func scopeStatus(nodes *node.Index, status map[futago.FacilityID]Priority) (list
 
 // Get returns an open or resolved alert.
 func Get(ctx context.Context, r record.Reader, id uint64) (Alert, error) {
-	a, found, err := firstOf(ctx, r, id, Live, Archive)
-	if err == nil && !found {
-		err = futago.Errorf(futago.CodeNotFound, "alert %d does not exist", id).WithAction("check the ID; retention may have deleted it")
+	a, err := readAlert(ctx, r, id)
+	if err != nil {
+		return Alert{}, err
 	}
-	a.Restore()
-	return a, err
+	if a == nil {
+		return Alert{}, futago.Errorf(futago.CodeNotFound, "alert %d does not exist", id).WithAction("check the ID; retention may have deleted it")
+	}
+	return *a, nil
 }
 
 func firstOf[T any](ctx context.Context, r record.Reader, n uint64, current, finished record.Class[T]) (T, bool, error) {

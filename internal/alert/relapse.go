@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -19,7 +18,7 @@ type recovery struct {
 	Clocks []Clock   `json:"clocks"`
 }
 
-// classRecoveries holds those within relapseWindow, by the ID of the alert. It is written from cluster version 4.
+// classRecoveries holds those within relapseWindow, by the ID of the alert.
 const classRecoveries record.Class[recovery] = "alert recovery"
 
 func (r recovery) recent(now time.Time) bool { return now.Sub(r.At).Abs() < relapseWindow }
@@ -35,9 +34,7 @@ func (s *State) noteRecovery(a *Alert, now time.Time) {
 	}
 	s.forgetRecovery(a.Subject)
 	s.recoveries[a.Subject] = r
-	if s.Version >= clusterversion.V4 {
-		put(s, classRecoveries, DocName(a.ID), r)
-	}
+	put(s, classRecoveries, DocName(a.ID), r)
 }
 
 // continueEscalation gives a new alert the clocks of its subject's last one, if that has only just resolved.
@@ -56,7 +53,7 @@ func (s *State) continueEscalation(a *Alert, now time.Time) {
 func (s *State) forgetRecovery(subject Subject) {
 	r, found := s.recoveries[subject]
 	delete(s.recoveries, subject)
-	if found && s.Version >= clusterversion.V4 {
+	if found {
 		classRecoveries.Delete(&s.batch, DocName(r.Alert))
 	}
 }

@@ -11,7 +11,7 @@ import (
 // followNode closes the alert of a node that was removed, whatever raised it. An alert of an
 // unregistered sender has no node to lose.
 func (s *State) followNode(now time.Time, a *Alert, nodes *node.Index) {
-	if a.Node == "" || !a.Open() || s.Version < Removed.MinVersion() {
+	if a.Node == "" || !a.Open() {
 		return
 	}
 	switch _, exists := nodes.Node(futago.FacilityID(a.Node)); {

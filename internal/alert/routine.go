@@ -48,14 +48,6 @@ type routine struct {
 	failures int
 }
 
-// validUntil is zero while a leader of an older release, which renews nothing, may take over.
-func (s *State) validUntil(now time.Time) time.Time {
-	if !s.v3() {
-		return time.Time{}
-	}
-	return now.Add(renewLife)
-}
-
 // tend does the channels' housekeeping, and reports whether there is more.
 func (s *State) tend(now time.Time) (more bool) {
 	for channel, t := range s.traits {
@@ -132,7 +124,7 @@ func (s *State) routineMessage(now time.Time, channel string) (d Delivery, due b
 	if !r.running {
 		return d, false
 	}
-	d.Message = Message{ID: fmt.Sprintf("%s-at-%d", s.nonce, now.UnixMilli()), Status: Firing, Channel: channel, At: now, ValidUntil: s.validUntil(now)}
+	d.Message = Message{ID: fmt.Sprintf("%s-at-%d", s.nonce, now.UnixMilli()), Status: Firing, Channel: channel, At: now, ValidUntil: now.Add(renewLife)}
 	if t.Heartbeat > 0 {
 		d.Status, d.Alerts = string(Info), []Notice{{Subject: Subject{Source: FromSystem, Name: "heartbeat"}, Priority: Info, Reason: string(Info), Since: now}}
 		return d, true

@@ -5,7 +5,6 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // Target is an exporter, with the node and labels of its series up.
@@ -39,9 +38,6 @@ func (a *Alert) SignalledAs() Subject {
 
 // locate records where a new alert's problem is. An open alert keeps its subject, which receivers know it by.
 func (s *State) locate(a *Alert, sig Signal) {
-	if s.Version < clusterversion.V6 {
-		return
-	}
 	a.OwnHost = sig.OwnHost
 	if sig.Target != nil && sig.Target.Node != "" && string(sig.Target.Node) != a.Node {
 		a.Scrape = &Scrape{MonitorNode: futago.FacilityID(a.Node)}
@@ -51,7 +47,7 @@ func (s *State) locate(a *Alert, sig Signal) {
 
 // labelScrape gives an alert the labels of its target, which may be nil.
 func (s *State) labelScrape(a *Alert, t *Target) {
-	if t == nil || s.Version < clusterversion.V6 {
+	if t == nil {
 		return
 	}
 	labels := boundPairs(t.Labels, MaxLabelBytes/2)

@@ -181,7 +181,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 		if a.Ack != nil && a.Open() {
 			n.Owner = a.Ack.Owner
 		}
-		if a.Priority.Closes() && s.v3() {
+		if a.Priority.Closes() {
 			n.EndedAt = a.ChangedAt
 		}
 		if i := a.notified(m.Channel); i >= 0 {
@@ -223,7 +223,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, NoData: n.NoData, Owner: n.Owner, Group: n.Group, At: now, Repeats: o.Repeats, Delivery: m.Number, Resent: resent})
 			a.Notified[len(a.Notified)-1].Outdated = s.outdates(a, o.Message)
 		}
-		if s.v3() && !at.Equal(a.Since) {
+		if !at.Equal(a.Since) {
 			n.ChangedAt = at
 		}
 		m.Alerts, a.Delayed = append(m.Alerts, n), ""

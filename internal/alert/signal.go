@@ -5,7 +5,6 @@ import (
 
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // change is what a signal does to the alert of its subject.
@@ -48,7 +47,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 			return
 		}
 	}
-	again := sig.Kind == Again && s.v3()
+	again := sig.Kind == Again
 	if a != nil && sig.Renews {
 		again = s.renew(a, now) || again
 	}
@@ -82,7 +81,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 	}
 }
 
-// bounded returns a signal within the limits, and without what the cluster version cannot store.
+// bounded returns a signal within the limits.
 func (s *State) bounded(sig Signal) Signal {
 	sig.Subject = sig.Clipped()
 	sig.Message = clip(sig.Message, MaxText)
@@ -95,9 +94,6 @@ func (s *State) bounded(sig Signal) Signal {
 	sig.Detail = clipStart(sig.Detail, MaxDetail)
 	sig.Unit = clip(sig.Unit, maxKey)
 	sig.Condition = PartCondition(clip(string(sig.Condition), maxKey))
-	if !s.v3() {
-		sig.Exact, sig.Detail, sig.Unit = false, "", ""
-	}
 	valid := sig.Priority.Rank() >= 0 || sig.Priority == Removed || sig.Priority == Info
 	if sig.NoData || !valid {
 		sig.Priority = Unknown
@@ -123,7 +119,7 @@ func (s *State) changeOf(a *Alert, sig Signal, again bool) change {
 		return confirmed
 	case sig.Kind == Refresh:
 		return refreshed
-	case sig.Priority == Removed && s.Version >= Removed.MinVersion():
+	case sig.Priority == Removed:
 		return removed
 	case sig.Priority == OK && a.Flapping:
 		return calmed
@@ -162,11 +158,11 @@ func (s *State) begin(now time.Time, sig Signal) {
 	a := s.raise(now, sig.Subject)
 	a.Beside = s.opensBeside(sig.Subject)
 	a.onset = sig.Onset
-	if earlier := now.Sub(sig.FirstSeen); earlier > time.Second && earlier < longestConfirmation && s.Version >= clusterversion.V8 {
+	if earlier := now.Sub(sig.FirstSeen); earlier > time.Second && earlier < longestConfirmation {
 		a.FirstSeen = sig.FirstSeen
 	}
 	s.locate(a, sig)
-	if sig.Labels != nil && s.Version >= clusterversion.V5 {
+	if sig.Labels != nil {
 		a.Annotations = map[string]string{}
 	}
 	s.update(a, now, sig, opened, false)
@@ -294,10 +290,8 @@ func (s *State) adopt(a *Alert, now time.Time, sig Signal) {
 		a.Answered = sig.Answered
 		a.Degraded = sig.Degraded
 	}
-	if s.Version >= clusterversion.V5 {
-		a.Sender = sig.Sender
-		a.reposted = sig.Sender != ""
-	}
+	a.Sender = sig.Sender
+	a.reposted = sig.Sender != ""
 	a.ExpiresAt = time.Time{}
 	if sig.Expire > 0 {
 		a.ExpiresAt = now.Add(sig.Expire)

@@ -17,7 +17,8 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 )
 
-const sequence = "alerts"
+// Sequence orders the writes of alerts, and of the documents that are committed with their signals.
+const Sequence = "alerts"
 
 // counters number the alerts and messages.
 type counters struct {
@@ -72,7 +73,7 @@ type State struct {
 
 // Load reads the state. The nonce makes message IDs unique, also after a restore.
 func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
-	batch, err := record.Begin(ctx, r, sequence)
+	batch, err := record.Begin(ctx, r, Sequence)
 	if err != nil {
 		return nil, err
 	}
@@ -82,15 +83,13 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 		active: map[uint64]bool{}, dirty: map[uint64]bool{}, recoveries: map[Subject]recovery{}, capacity: newCapacity(),
 		conditions: conditions{},
 	}
-	s.counters, _, err = classCounters.Get(ctx, r, sequence)
+	s.counters, _, err = classCounters.Get(ctx, r, Sequence)
 	used, errUsage := classUsage.Scan(ctx, r, record.Range{})
 	recoveries, errRecoveries := classRecoveries.Scan(ctx, r, record.Range{})
 	for _, r := range recoveries {
 		s.recoveries[r.Subject] = r
 	}
 	errAlerts := eachDecoded(ctx, r, Live, func(a *Alert) {
-		a.Restore()
-		a.restoreWithheldFrom()
 		s.live[a.ID] = a
 		s.conditions.add(a)
 		if a.Open() {
@@ -107,7 +106,6 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 		}
 	})
 	errOutbox := eachDecoded(ctx, r, Outbox, func(d *Delivery) {
-		d.restore()
 		d.start = d.At
 		if d.Error != "" {
 			d.failures = max(1, d.Attempts-len(d.Parts))
@@ -124,42 +122,21 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 func (s *State) Flush() (b record.Batch, changed bool, err error) {
 	for _, id := range slices.Sorted(maps.Keys(s.dirty)) {
 		if a := s.live[id]; a != nil {
-			put(s, Live, DocName(id), s.storable(*a))
+			put(s, Live, DocName(id), *a)
 		}
 	}
 	clear(s.dirty)
 	if len(s.batch.Writes)+len(s.batch.Events) == 0 {
 		return b, false, s.err
 	}
-	put(s, classCounters, sequence, s.counters)
-	b, s.batch = s.batch, record.Batch{Sequence: sequence, Step: s.batch.Step + 1}
+	put(s, classCounters, Sequence, s.counters)
+	b, s.batch = s.batch, record.Batch{Sequence: Sequence, Step: s.batch.Step + 1}
 	return b, true, s.err
-}
-
-// storable leaves out what a leader below the current version knows only until a failover.
-func (s *State) storable(a Alert) Alert {
-	if s.Version < clusterversion.V8 { // a new leader gets them from the next check
-		a.Explainers, a.Condition, a.ReportedBy, a.Causes = nil, "", 0, 0
-	}
-	if s.Version < clusterversion.V6 {
-		a.Answered, a.Easing = false, nil
-	}
-	if s.Version < clusterversion.V4 {
-		a = a.belowV4()
-	}
-	if !s.v3() {
-		a.Delayed, a.Pending, a.Clocks, a.Notified = "", nil, nil, slices.Clone(a.Notified)
-		a.Peak, a.Hold, a.Ending, a.Healthy, a.Partial = nil, "", "", false, false
-		for i := range a.Notified {
-			a.Notified[i].Delivery, a.Notified[i].Lost, a.Notified[i].Resent, a.Notified[i].State = 0, nil, false, ""
-		}
-	}
-	return a
 }
 
 // Fence makes the next Flush return a batch. Once that is committed, no earlier batch with
 // an unknown outcome can be.
-func (s *State) Fence() { put(s, classCounters, sequence, s.counters) }
+func (s *State) Fence() { put(s, classCounters, Sequence, s.counters) }
 
 func put[T any](s *State, c record.Class[T], name string, v T) {
 	s.err = errors.Join(s.err, c.Put(&s.batch, name, v))
@@ -195,9 +172,8 @@ func (s *State) label(a *Alert, sig Signal) {
 }
 
 // noteData records that an open problem has lost or regained its data, which its channels must hear.
-// Below version 4, a new leader would not know whether they have.
 func (s *State) noteData(a *Alert, now time.Time, lost bool) {
-	if s.Version < clusterversion.V4 || a.Priority == Unknown {
+	if a.Priority == Unknown {
 		return
 	}
 	a.DataChangedAt = now
@@ -208,16 +184,12 @@ func (s *State) noteData(a *Alert, now time.Time, lost bool) {
 
 // Quiet reports whether the subject is healthy, and its alert only stays open because it flaps.
 func (a *Alert) Quiet() bool {
-	// Below version 3, Healthy is not stored. A monitor's alert expires for no other reason.
-	return a.Flapping && a.Open() && (a.Healthy || a.Source == FromMonitor && !a.ExpiresAt.IsZero())
+	return a.Flapping && a.Open() && a.Healthy
 }
 
-// v3 reports whether the fields and values of cluster version 3 may be stored.
-func (s *State) v3() bool { return s.Version >= clusterversion.V3 }
-
-// inform records an Info signal as an alert that is never open. Below version 3, no route can select it.
+// inform records an Info signal as an alert that is never open.
 func (s *State) inform(now time.Time, sig Signal) {
-	if !s.v3() || !s.admit(now, sig) {
+	if !s.admit(now, sig) {
 		return
 	}
 	a := s.raise(now, sig.Subject)
@@ -245,7 +217,7 @@ func since(times []time.Time, t time.Time) []time.Time {
 
 func (s *State) close(a *Alert, now time.Time, ending string, sig Signal) {
 	as := OK
-	if s.Version >= Removed.MinVersion() && (ending == Closed || ending == string(Removed)) {
+	if ending == Closed || ending == string(Removed) {
 		as = Removed
 	}
 	s.notePeak(a, as)

@@ -260,22 +260,19 @@ func TestNotifications(t *testing.T) {
 }
 
 func TestJobSignals(t *testing.T) {
-	for _, version := range []uint32{2, 3} {
-		w := newWorld(t, "routes: [{name: r, channels: ops, group_wait: 0s, units: 'night*'}]")
-		w.Version = version
-		for _, key := range []string{"nightly/dump", "nightly/dump", "daily"} {
-			w.Accept(w.now, alert.Input{Signals: []alert.Signal{{
-				Subject: alert.Subject{Source: alert.FromSystem, Name: "job-failed", Key: key}, Priority: alert.Critical,
-				Kind: alert.Again, Detail: strings.Repeat("line\n", 2000) + "the end",
-			}}})
-			w.settle()
-		}
-		if len(w.sent) != int(version)-1 {
-			t.Fatalf("version %d sent %+v", version, w.sent)
-		}
-		if d := w.sent[0].Alerts[0].Detail; strings.HasSuffix(d, "the end") != (version == 3) || len(d) > alert.MaxDetail {
-			t.Errorf("version %d has the detail %q", version, d)
-		}
+	w := newWorld(t, "routes: [{name: r, channels: ops, group_wait: 0s, units: 'night*'}]")
+	for _, key := range []string{"nightly/dump", "nightly/dump", "daily"} {
+		w.Accept(w.now, alert.Input{Signals: []alert.Signal{{
+			Subject: alert.Subject{Source: alert.FromSystem, Name: "job-failed", Key: key}, Priority: alert.Critical,
+			Kind: alert.Again, Detail: strings.Repeat("line\n", 2000) + "the end",
+		}}})
+		w.settle()
+	}
+	if len(w.sent) != 2 {
+		t.Fatalf("sent %+v", w.sent)
+	}
+	if d := w.sent[0].Alerts[0].Detail; !strings.HasSuffix(d, "the end") || len(d) > alert.MaxDetail {
+		t.Errorf("got the detail %q", d)
 	}
 }
 

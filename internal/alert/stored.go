@@ -88,7 +88,6 @@ func EachOpen(ctx context.Context, r record.Reader, source Source, names []strin
 		if err := json.Unmarshal(doc, a); err != nil {
 			return err
 		}
-		a.Restore()
 		visit(a)
 		return nil
 	})

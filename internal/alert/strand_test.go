@@ -15,7 +15,7 @@ func (w *world) job(name string, p alert.Priority) {
 
 func TestJobMessagesKeepTheirOrderInAnOutage(t *testing.T) {
 	w := newWorld(t, jobsOnly)
-	w.Version, w.broken = 3, map[string]alert.Attempt{"ops": {Error: "503"}}
+	w.broken = map[string]alert.Attempt{"ops": {Error: "503"}}
 	w.job("job-started", alert.Info)
 	w.play("1s; 1m", true)
 	w.job("job-result", alert.Critical)
@@ -26,7 +26,7 @@ func TestJobMessagesKeepTheirOrderInAnOutage(t *testing.T) {
 
 func TestQueuedStartDoesNotHideALostFailure(t *testing.T) {
 	w := newWorld(t, jobsOnly)
-	w.Version, w.broken = 3, map[string]alert.Attempt{"ops": {Error: "400", Permanent: true}}
+	w.broken = map[string]alert.Attempt{"ops": {Error: "400", Permanent: true}}
 	w.config.Traits = map[string]alert.Traits{"ops": {Revision: "1"}}
 	w.job("job-result", alert.Critical)
 	w.step("0s")

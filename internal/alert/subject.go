@@ -2,8 +2,6 @@ package alert
 
 import (
 	"slices"
-
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // Priority is how bad a state is.
@@ -24,14 +22,6 @@ const (
 // Closes reports whether the priority ends an alert.
 func (p Priority) Closes() bool { return p == OK || p == Removed }
 
-// MinVersion implements [clusterversion.Gated].
-func (p Priority) MinVersion() clusterversion.Version {
-	if p == Removed || p == Info {
-		return clusterversion.V3
-	}
-	return clusterversion.V1
-}
-
 // Rank orders priorities from 0 for OK to 3 for Critical. Removed and Info, like an invalid one, have -1.
 func (p Priority) Rank() int { return slices.Index([]Priority{OK, Unknown, Warning, Critical}, p) }
 
@@ -46,14 +36,6 @@ const (
 	// FromPrometheus alerts arrive through Alertmanager's API.
 	FromPrometheus Source = "prometheus"
 )
-
-// MinVersion implements [clusterversion.Gated].
-func (s Source) MinVersion() clusterversion.Version {
-	if s == FromPrometheus {
-		return clusterversion.V3
-	}
-	return clusterversion.V1
-}
 
 // Subject is what an alert is about. A subject has at most one open alert.
 type Subject struct {

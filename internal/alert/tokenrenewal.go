@@ -5,7 +5,6 @@ import (
 
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // tokenInterval is how often a channel's refresh token is used. Microsoft's expire after 90 days without use.
@@ -14,7 +13,7 @@ const tokenInterval = 7 * 24 * time.Hour
 // startTokenRenewal begins one if it is due. Queued messages go first, and use the token themselves.
 func (s *State) startTokenRenewal(now time.Time, channel string) {
 	q := s.queueOf(channel)
-	storesSuccessor := !s.Alone && s.Version >= clusterversion.V5
+	storesSuccessor := !s.Alone
 	if storesSuccessor && len(q.list) == 0 && passed(now, q.routine.at, tokenInterval) {
 		q.routine.running = true
 	}

@@ -161,23 +161,20 @@ func TestDataThatComesAndGoesIsDamped(t *testing.T) {
 
 // A cluster below version 4 stores no channels with a withheld alert, and no time with an acknowledgement.
 func TestDependencyStateBeforeVersion4(t *testing.T) {
-	for _, version := range []uint32{2, 3} {
-		w := newWorld(t, atOnce+"dependencies: [{name: d, on: ALL, parents: gw}]")
-		for _, s := range [][2]string{
-			{"gw=critical a=critical", "ops:gw=critical"},
-			{"1m acknowledge", ""},
-			{"1m b=critical", ""},
-			{"1m", "ops:b=critical"},
-			{"gw=ok", "ops:gw=ok"},
-			{"30s", ""},
-			{"a=ok", ""},
-			{"1h", ""},
-		} {
-			w.Version = version
-			if got := w.step(s[0]); got != s[1] {
-				t.Errorf("version %d: %q sent %q", version, s[0], got)
-			}
-			w.failover()
+	w := newWorld(t, atOnce+"dependencies: [{name: d, on: ALL, parents: gw}]")
+	for _, s := range [][2]string{
+		{"gw=critical a=critical", "ops:gw=critical"},
+		{"1m acknowledge", ""},
+		{"1m b=critical", ""},
+		{"1m", "ops:b=critical"},
+		{"gw=ok", "ops:gw=ok"},
+		{"30s", ""},
+		{"a=ok", ""},
+		{"1h", ""},
+	} {
+		if got := w.step(s[0]); got != s[1] {
+			t.Errorf("%q sent %q", s[0], got)
 		}
+		w.failover()
 	}
 }

@@ -2,6 +2,7 @@ package monitoring
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
@@ -88,4 +89,13 @@ func (m *Monitor) failureAdvice(p Problem) string {
 		return t.chooseAdvice(m, p)
 	}
 	return t.failureAdvice
+}
+
+// isReleasedRunbook reports whether a stored runbook is one that a shipped monitor came with. [Monitor.Advice] says the same, in both languages.
+func isReleasedRunbook(text string) bool {
+	return slices.Contains([]string{
+		"No data for oldest_seconds means that the user cannot see other sessions: GRANT pg_monitor TO the user.",
+		"No data on a standby means that it does not stream from its primary, or that the user lacks pg_monitor.",
+		"No data means that the user sees no database: GRANT REFERENCES ON *.* TO the user, which gives no access to rows.",
+	}, text)
 }

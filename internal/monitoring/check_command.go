@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -44,11 +43,3 @@ func (c *Command) warning() string {
 }
 
 func (c *Command) printsNumber() bool { return c != nil && c.Format == "number" }
-
-// MinVersion keeps the format number from a leader that would judge only the exit code.
-func (c *Command) MinVersion() clusterversion.Version {
-	if c.printsNumber() {
-		return clusterversion.V3
-	}
-	return clusterversion.V1
-}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 var _ = declare(Type{
@@ -70,14 +69,6 @@ func (l *Log) Source() string {
 }
 
 func (l *Log) directory() string { return l.Path[:strings.LastIndexAny(l.Path, `/\`)+1] }
-
-// MinVersion keeps wildcards in directories from a leader that would refuse each edit of the monitor.
-func (l Log) MinVersion() clusterversion.Version {
-	if strings.ContainsAny(l.directory(), "*?") {
-		return clusterversion.V7
-	}
-	return clusterversion.V1
-}
 
 func (l *Log) validate() error {
 	return cmp.Or(l.validateSource(), validateSeverity("severity", l.Severity), l.Alert.validate(),

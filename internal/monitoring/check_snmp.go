@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/text/lazy"
 )
 
@@ -108,14 +107,6 @@ func (s SNMP) ChoosesLinks() bool { return s.Links == importantLinks }
 // Profiled reports whether device profiles serve the check.
 func (s SNMP) Profiled() bool {
 	return slices.Contains([]string{"system", "cpu", "memory", "sensors"}, s.Table)
-}
-
-// MinVersion keeps names from a leader that would send them as OIDs, and tables from one that lacks them.
-func (s SNMP) MinVersion() clusterversion.Version {
-	if s.Named() || s.Profiled() && s.Table != "cpu" {
-		return clusterversion.V3
-	}
-	return clusterversion.V1
 }
 
 func (s SNMP) validate() error {

@@ -7,7 +7,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 var _ = declare(Type{
@@ -54,14 +53,6 @@ type SQL struct {
 const MySQLPort = 3306
 
 var sqlPorts = map[string]uint16{"postgres": 5432, "mysql": MySQLPort, "sqlserver": 1433}
-
-// MinVersion keeps a check without a user from a leader that knows no credentials.
-func (s *SQL) MinVersion() clusterversion.Version {
-	if s != nil && s.User == "" {
-		return clusterversion.V3
-	}
-	return clusterversion.V1
-}
 
 func (s *SQL) validate() error {
 	variables := slices.ContainsFunc(futago.ParseJobText(s.Query), func(p futago.JobText) bool { return isNodeVariable(p.Variable) })

@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -62,7 +61,7 @@ const RedisAccount = "redis"
 // Credentials declares the kind.
 var Credentials = resource.Declare(resource.Declaration[Credential]{
 	Info: resource.Info{
-		Name: "credential", Plural: "credentials", Class: "credential", Write: futago.RoleOperator, Limit: 1000, Since: clusterversion.V3,
+		Name: "credential", Plural: "credentials", Class: "credential", Write: futago.RoleOperator, Limit: 1000,
 		Doc:     "A credential is a sealed SNMP community, or a user for SNMP, SQL, Redis, WinRM or SSH, that nodes, scopes and discoveries name.",
 		Example: "name: campus\nsnmp: {community: s3cret}",
 	},

@@ -38,22 +38,6 @@ func fieldOf(t reflect.Type, name string) reflect.StructField {
 	return fields[name]
 }
 
-// versionsOf returns the tags since of the fields on a path.
-func versionsOf(path string) (tags []string) {
-	t := reflect.TypeFor[Monitor]()
-	for step := range strings.SplitSeq(path, ".") {
-		if t == nil || t.Kind() != reflect.Struct {
-			break
-		}
-		f := fieldOf(t, step)
-		tags, t = append(tags, f.Tag.Get("since")), f.Type
-		if t != nil && t.Kind() == reflect.Pointer {
-			t = t.Elem()
-		}
-	}
-	return tags
-}
-
 // Settable refuses a path that does not lead to a single value of this monitor, or leads to a secret.
 func (m *Monitor) Settable(path string) error {
 	if _, err := typeAt(path); err != nil {

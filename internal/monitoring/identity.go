@@ -29,14 +29,6 @@ func BoundedInventory(i *futago.Inventory) *futago.Inventory {
 	return &b
 }
 
-// WithoutIdentity returns what a cluster below version 4 can store of an inventory.
-func WithoutIdentity(i *futago.Inventory) *futago.Inventory {
-	if i == nil {
-		return nil
-	}
-	return BoundedInventory(&futago.Inventory{Model: i.Model, Serial: i.Serial, Firmware: i.Firmware})
-}
-
 // UpdatedInventory adds what the same device reports now to what it has reported.
 func UpdatedInventory(had, now *futago.Inventory) *futago.Inventory {
 	if had == nil || now == nil {

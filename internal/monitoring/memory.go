@@ -26,7 +26,7 @@ type Memory struct {
 	Retired map[string]int64 `json:"retired,omitempty"`
 	// Ports has a device's interfaces.
 	Ports []Port `json:"ports,omitempty"`
-	// Baseline is that of a host's units. Only a check of cluster version 7 has one.
+	// Baseline is that of a host's units.
 	Baseline Baseline `json:"baseline,omitzero"`
 }
 

@@ -130,11 +130,8 @@ func TestNewLeaderRestoresThresholds(t *testing.T) {
 		stored string
 		want   string // after a value between recover and warning
 	}{
-		"exceeded":            {`{"priority":"warning","message":"reworded","exceeded":["value"]}`, "-"},
-		"quoted by a check":   {`{"priority":"critical","message":"value is missing","exceeded":[]}`, "ok"},
-		"older release":       {`{"priority":"warning","message":"value is 85 (above 80)"}`, "-"},
-		"older, other metric": {`{"priority":"warning","message":"peak_value is 85 (above 80)"}`, "ok"},
-		"older, without data": {`{"priority":"warning","message":"timeout","no_data":true}`, "warning"},
+		"exceeded":          {`{"priority":"warning","message":"reworded","exceeded":["value"]}`, "-"},
+		"quoted by a check": {`{"priority":"critical","message":"value is missing","exceeded":[]}`, "ok"},
 	} {
 		var a alert.Alert
 		if err := json.Unmarshal([]byte(c.stored), &a); err != nil {
@@ -242,7 +239,7 @@ func TestEndOfAnOutageMentionsFailingItems(t *testing.T) {
 
 func TestFormatNumberOnAnOldAgent(t *testing.T) {
 	p := monitoring.NewPolicy(monitoringtest.Parse(t, "command: {run: [x], format: number}"))
-	if v := p.Judge(monitoring.Result{{Message: "5000"}})[0]; !v.NoData || p.Command.MinVersion() != 3 {
+	if v := p.Judge(monitoring.Result{{Message: "5000"}})[0]; !v.NoData {
 		t.Errorf("%+v", v)
 	}
 }

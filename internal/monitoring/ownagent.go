@@ -2,12 +2,10 @@ package monitoring
 
 import (
 	"net/netip"
-	"slices"
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node/relayid"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/text/lazy"
 )
 
@@ -66,24 +64,6 @@ func (m *Monitor) validateUnit() error {
 		return invalidf("unit: must name one unit")
 	}
 	return require(m.ChecksLocalhost() || m.Type().HasUnit, "unit: needs a network check with via: _agent, or a check of type containers")
-}
-
-// MinVersion keeps the node's own agent from a leader that would take it for a relay's name, and a node's value from
-// one that lacks its field.
-func (m Monitor) MinVersion() clusterversion.Version {
-	if m.Via == relayid.Agent || slices.ContainsFunc(m.Uses, NodeUse.needsV7) {
-		return clusterversion.V7
-	}
-	return clusterversion.V1
-}
-
-func (u NodeUse) needsV7() bool {
-	for path := range u.Values {
-		if path == "via" || slices.Contains(versionsOf(path), "7") {
-			return true
-		}
-	}
-	return false
 }
 
 // WithoutSecrets ends the revision of a plan whose network checks have masked secrets, because its agent refuses them.

@@ -242,3 +242,13 @@ func (s *State) ChangePolicy(old, next *Policy) (ended []Verdict) {
 	}
 	return nil
 }
+
+// concernOfUndivided returns the problem that an alert from below cluster version 7 continues as.
+// That is the one with its priority, so that the upgrade sends no message.
+func (x *problem) concernOfUndivided(f finding) alert.Concern {
+	ofThreshold := x.priority == f.limits.Priority || len(x.exceeded) > 0
+	if ofThreshold && x.priority != f.outcome.Priority {
+		return alert.Threshold
+	}
+	return alert.Failure
+}

@@ -58,14 +58,12 @@ func TestFailureAndThresholdAreTwoProblems(t *testing.T) {
 
 // If the alert opened while the check still counted as answering, the next result would send it again.
 func TestConfirmedOutageHasNoAnswer(t *testing.T) {
-	for _, undivided := range []bool{false, true} {
-		for results, want := range map[string]bool{"1 failed": true, "1 85 failed": false, "1 no-data failed": false, "1 95 95 failed": true} {
-			s, p := monitoring.State{Undivided: undivided}, policy(t, "confirm: 2")
-			changes := problems(&s, p, results)
-			answers := s.Answers(p)
-			if answers == nil || *answers != want {
-				t.Errorf("%s (%s): it must answer: %t", results, changes, want)
-			}
+	for results, want := range map[string]bool{"1 failed": true, "1 85 failed": false, "1 no-data failed": false, "1 95 95 failed": true} {
+		s, p := monitoring.State{}, policy(t, "confirm: 2")
+		changes := problems(&s, p, results)
+		answers := s.Answers(p)
+		if answers == nil || *answers != want {
+			t.Errorf("%s (%s): it must answer: %t", results, changes, want)
 		}
 	}
 }
@@ -77,20 +75,18 @@ func TestUndividedAlerts(t *testing.T) {
 	if got != want {
 		t.Errorf("a query: got %q, want %q", got, want)
 	}
-	for before, after := range map[string]string{
-		"85":         "threshold:claims failure:critical",
-		"failed/100": "failure:claims -",
+	for _, c := range []struct {
+		stored       alert.Alert
+		result, want string
+	}{
+		{alert.Alert{Priority: alert.Warning, Exceeded: []string{"value"}}, "85", "threshold:claims failure:critical"},
+		{alert.Alert{Priority: alert.Critical}, "failed/100", "failure:claims -"},
 	} {
-		s, p := monitoring.State{Undivided: true}, policy(t, "")
-		got = problems(&s, p, results)
-		if got != want {
-			t.Errorf("below version 7: got %q, want %q", got, want)
-		}
-		problems(&s, p, before)
-		s.Undivided = false
-		got = problems(&s, p, before+" failed/100")
-		if got != after {
-			t.Errorf("after the upgrade with %s: got %q, want %q", before, got, after)
+		s, p := monitoring.State{}, policy(t, "")
+		s.Adopt(p, &c.stored)
+		got = problems(&s, p, c.result+" failed/100")
+		if got != c.want {
+			t.Errorf("an alert without a concern, then %s: got %q, want %q", c.result, got, c.want)
 		}
 	}
 }

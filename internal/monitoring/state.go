@@ -13,8 +13,6 @@ import (
 
 // State is what the leader remembers about one monitor on one node. The zero value is healthy.
 type State struct {
-	// Undivided gives each item one alert for its failure and its thresholds, as a cluster below version 7 needs.
-	Undivided bool
 	// At is the time of the next result. Without it, no allowance applies.
 	At time.Time
 
@@ -95,12 +93,9 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) bool {
 		return false
 	}
 	x := problem{concern: a.Concern, priority: a.Priority, message: a.Message, noData: a.NoData, exceeded: a.Exceeded, exact: a.Exact, degraded: a.Degraded, labels: a.Labels}
-	x.last = Verdict{Key: a.Key, Concern: a.Concern, Priority: a.Priority, NoData: a.NoData, Message: a.Message, Fact: adoptedFact(a)}
+	x.last = Verdict{Key: a.Key, Concern: a.Concern, Priority: a.Priority, NoData: a.NoData, Message: a.Message, Fact: alert.Said(a.Source, a.Message, a.Fact)}
 	if a.Easing != nil { // it was signalled last
 		x.priority = a.Easing.Priority
-	}
-	if a.Exceeded == nil {
-		x.exceeded = exceededInMessage(p, a)
 	}
 	i := s.item(a.Key)
 	i.setProblem(problem{priority: alert.OK}) // what [State.Remember] has assumed
@@ -160,7 +155,7 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	s.countFailure(p, r)
 	renumbered := s.renumbered(r)
 	r = p.orEmpty(s.recall(p, r))
-	divides := !s.Undivided && !p.Kind.oneProblem
+	divides := !p.Kind.oneProblem
 	for _, item := range r {
 		i := s.item(item.Key)
 		i.longName = cmp.Or(item.LongName, i.longName)

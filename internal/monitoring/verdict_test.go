@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 func TestOKNeedsEvidence(t *testing.T) {
@@ -124,15 +123,4 @@ func TestSelectionPrecedesTheLimit(t *testing.T) {
 		return r
 	})
 	monitoringtest.Expect(t, m, check.Selecting(monitoring.NewPolicy(m).Selection()).Run(t.Context(), time.Minute), "^eth1 ok$")
-}
-
-func TestNewSettingsNeedVersion3(t *testing.T) {
-	for fields, want := range map[string]bool{
-		"snmp: {get: 1.3.6}": false, "snmp: {get: sysUpTime.0}": true, `snmp: {walk: 1.3.6, labels: "IF-MIB::ifName"}`: true,
-		"tcp: {port: 25, starttls: smtp}": true, `http: {url: "http://x", proxy: "http://p:3128"}`: true, "cpu: {}, allow_empty: true": true,
-	} {
-		if got := clusterversion.Needed(monitoringtest.Parse(t, fields)); (got == clusterversion.V3) != want {
-			t.Errorf("%s needs version %d", fields, got)
-		}
-	}
 }

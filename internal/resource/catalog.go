@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/text/human"
 )
@@ -69,12 +68,10 @@ type Catalog struct {
 	Contains func(scope, node string) bool
 	// Empty reports whether a scope has no node. It is optional.
 	Empty func(scope futago.FacilityID) bool
-	// Version is the cluster's.
-	Version clusterversion.Version
 }
 
 func (c Catalog) vault(k Kind) vault {
-	return vault{c.Keys, cmp.Or(k.Describe().SealPrefix, embeddedPrefix), c.Version >= clusterversion.V3, c.Contains}
+	return vault{c.Keys, cmp.Or(k.Describe().SealPrefix, embeddedPrefix), c.Contains}
 }
 
 // SealStored returns the objects of a kind that have credentials in clear, with these sealed.
@@ -260,11 +257,9 @@ func (c Catalog) planOne(ctx context.Context, k Kind, doc, old json.RawMessage, 
 	if doc, err = k.JSON().prepare(doc, old, c.vault(k)); err != nil {
 		return nil, err
 	}
-	if c.Version >= clusterversion.V4 {
-		doc, err = k.JSON().complete(doc, old, change.By)
-		if err != nil {
-			return nil, err
-		}
+	doc, err = k.JSON().complete(doc, old, change.By)
+	if err != nil {
+		return nil, err
 	}
 	return doc, k.JSON().check(ctx, c.Reader, old, doc)
 }

@@ -44,7 +44,7 @@ type Info struct {
 	Limit int
 	// Example is a YAML document for the CLI's help.
 	Example string
-	// Since is the cluster version that introduced the kind, if it is above 2.
+	// Since is the cluster version that introduced the kind, if it is above [clusterversion.Floor].
 	Since clusterversion.Version
 	// Alias is a second class under which references find the objects, or their Parts.
 	Alias string
@@ -114,7 +114,7 @@ type Declaration[T any] struct {
 	Infer func(*T) string
 	// Validate checks one object, with its secrets in plain text.
 	Validate func(*T) error
-	// Complete fills in what the cluster records about an object, from cluster version 4 on.
+	// Complete fills in what the cluster records about an object.
 	// old is the zero value for a new object, and by is who sets it.
 	Complete func(next, old *T, by string)
 	// ValidateAll checks all objects of the kind as they would be after a change, the

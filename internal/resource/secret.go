@@ -15,7 +15,7 @@ import (
 // sends the mask back keeps the stored value. Use string(s) for the text.
 //
 // The same applies to the credentials that package credential finds inside ordinary strings.
-// These are called embedded, and are sealed from cluster version 3.
+// These are called embedded.
 type Secret string
 
 // String masks the secret in logs and messages.
@@ -35,8 +35,6 @@ const embeddedPrefix = "embedded: "
 type vault struct {
 	keys   Keys
 	prefix string
-	// embed says that every manager can open embedded credentials.
-	embed bool
 	// contains reports whether a node is in a scope. It is optional.
 	contains func(scope, node string) bool
 }
@@ -93,12 +91,9 @@ func (x vault) open(at slot, s string) (string, error) {
 }
 
 func (x vault) seal(at slot, plain string) (string, error) {
-	switch {
-	case !at.embedded:
+	if !at.embedded {
 		sealed, err := x.keys.Seal(plain)
 		return sealed.Reveal(), err
-	case !x.embed:
-		return plain, nil
 	}
 	sealed, err := x.keys.Seal(x.prefix + plain)
 	return credential.Embed(sealed), err

@@ -142,5 +142,5 @@ func templateSite(ctx context.Context, c rest.Caller) (site templates.Site, _ []
 	site.Monitors, errs[1] = service.All(ctx, c.Objects, monitoring.Monitors)
 	site.Dependencies, errs[2] = service.All(ctx, c.Objects, alert.Dependencies)
 	site.Agents, errs[3] = c.Site.Agents(ctx)
-	return site.WithOrigins(all), all, cmp.Or(errs[:]...)
+	return site, all, cmp.Or(errs[:]...)
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/trust"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
@@ -49,7 +48,7 @@ type GroupRole struct {
 // Providers declares the kind.
 var Providers = resource.Declare(resource.Declaration[Provider]{
 	Info: resource.Info{
-		Name: "oidc", Plural: "oidc-providers", Class: access.ClassProvider, Write: futago.RoleAdmin, Limit: 1, Since: clusterversion.V4,
+		Name: "oidc", Plural: "oidc-providers", Class: access.ClassProvider, Write: futago.RoleAdmin, Limit: 1,
 		Doc:     "The OpenID Connect provider for single sign-on. A cluster has at most one.",
 		Example: "name: sso\nissuer: https://login.example.com\nclient_id: futago\nclient_secret: secret\ngroups:\n- {name: ops, role: operator}",
 	},

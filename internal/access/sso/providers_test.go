@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/access/sso/ssotest"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // answers makes the provider answer the requests for a path, or those with a form field, with this reply.
@@ -50,19 +49,16 @@ func TestTokenWithoutGroups(t *testing.T) {
 	const withGroups = `{"sub":"id of ann","groups":["ops"]}`
 	withoutGroups := func(p *ssotest.State) { p.Edit = func(c *ssotest.Claims) { c.Groups = nil } }
 	for name, c := range map[string]struct {
-		version      clusterversion.Version
 		fromUserInfo bool
 		status       int
 		want         futago.Role
 	}{
-		"UserInfo is blocked":            {clusterversion.V7, false, 403, ""},
-		"UserInfo still has them":        {clusterversion.V7, false, 200, futago.RoleOperator},
-		"they always came from UserInfo": {clusterversion.V7, true, 403, futago.RoleOperator},
-		"their source is not stored":     {clusterversion.V6, false, 403, futago.RoleOperator},
+		"UserInfo is blocked":            {false, 403, ""},
+		"UserInfo still has them":        {false, 200, futago.RoleOperator},
+		"they always came from UserInfo": {true, 403, futago.RoleOperator},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSite(t)
-			s.version = c.version
 			s.offers("userinfo_endpoint", strconv.Quote(s.remote.URL+"/userinfo"))
 			s.answers("/userinfo", 200, withGroups)
 			if c.fromUserInfo {

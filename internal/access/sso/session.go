@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
@@ -58,8 +57,6 @@ type Service struct {
 	Write func(ctx context.Context, fill func(*record.Batch) error) error
 	Keys  resource.Keys
 	Now   func() time.Time
-	// Version returns the cluster's.
-	Version func() clusterversion.Version
 	// Warn records why a sign-in failed.
 	Warn func(cause string)
 }
@@ -165,14 +162,13 @@ func (s Service) begin(ctx context.Context, id string, p *Provider, who identity
 		case len(all) >= maxSessions:
 			sessions.Delete(b, oldest(all))
 		}
-		b.Require(clusterversion.V4)
 		return sessions.Put(b, id, next)
 	})
 }
 
 func (s Service) setGroups(into *session, who identity) {
 	into.Groups = who.groups
-	into.GroupsInToken = who.groupsInToken && s.Version() >= clusterversion.V7
+	into.GroupsInToken = who.groupsInToken
 }
 
 func usable(refreshToken string) bool {

@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/internal/access/sso/ssotest"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/peer"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/record/recordtest"
 )
@@ -40,15 +39,13 @@ type site struct {
 	settings sso.Provider
 	now      time.Time
 	warning  string
-	version  clusterversion.Version
 }
 
 func newSite(t *testing.T) *site {
-	s := &site{t: t, remote: ssotest.New(t), log: &recordtest.Memory{}, now: time.Now(), version: clusterversion.V7}
+	s := &site{t: t, remote: ssotest.New(t), log: &recordtest.Memory{}, now: time.Now()}
 	s.Service = sso.Service{
 		Records: s.log, Keys: hexKeys{}, Now: func() time.Time { return s.now }, Warn: func(cause string) { s.warning = cause },
-		Version: func() clusterversion.Version { return s.version },
-		Write:   func(ctx context.Context, fill func(*record.Batch) error) error { return sso.Write(ctx, s.log, fill) },
+		Write: func(ctx context.Context, fill func(*record.Batch) error) error { return sso.Write(ctx, s.log, fill) },
 	}
 	s.settings = sso.Provider{
 		Name: "sso", Issuer: s.remote.URL, CA: s.remote.CA, ClientID: ssotest.ClientID,

@@ -57,9 +57,6 @@ func (s *State) Apply(h Hit) (effect string) {
 	if h.muted {
 		return effectIgnored
 	}
-	if s.Version < relayedHostsVersion {
-		h.Host, h.OwnHost = "", false
-	}
 	if !h.rule.ordered() {
 		return s.apply(h)
 	}

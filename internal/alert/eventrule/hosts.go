@@ -8,12 +8,8 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/text/hostname"
 )
-
-// relayedHostsVersion is the cluster version from which a subject can have a host.
-const relayedHostsVersion = clusterversion.V6
 
 // nameHost gives a hit the host name of a syslog message that belongs to its node only by the sender's
 // address. The node may be a relay, or a device whose name is not registered, so it keeps the alert.

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -30,8 +29,6 @@ const (
 // State turns hits into signals. If what [State.Flush] returns is not committed, the state
 // must be loaded again.
 type State struct {
-	// Version is the cluster version, which limits what may be stored.
-	Version clusterversion.Version
 	// Skew is how far the managers' clocks may be apart.
 	Skew time.Duration
 	// Receipts reads the current arrivals of an event. It is nil if no event gets further copies.
@@ -75,7 +72,6 @@ func newState() *State {
 		last: map[alert.Subject]int{}, separate: map[alert.Subject]int{}, dirty: map[alert.Subject]bool{},
 		skips: map[string]skips{}, ownHost: map[alert.Subject]bool{}, hosts: map[alert.Subject]map[string]bool{},
 		contests: map[alert.Subject]*contest{}, joined: map[alert.Subject][]alert.Subject{}, refusals: map[futago.FacilityID]*refusal{},
-		Version: clusterversion.Supported,
 	}
 }
 
@@ -137,11 +133,7 @@ func (s *State) Flush() (in alert.Input, err error) {
 			name += fmt.Sprintf(" %q", subject.Host)
 		}
 		if t := s.tallies[subject]; t != nil {
-			stored := *t
-			if s.Version < clusterversion.V7 {
-				stored.Sender = senderClock{}
-			}
-			err = errors.Join(err, classTally.Put(&b, name, stored))
+			err = errors.Join(err, classTally.Put(&b, name, *t))
 		} else {
 			classTally.Delete(&b, name)
 		}

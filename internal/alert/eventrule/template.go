@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/event/trapview"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // variable also matches an unclosed reference, so that Check can refuse it.
@@ -35,17 +34,6 @@ var eventVariables = map[string]func(view) string{
 
 // labelFilter follows the name of a binding, to get its value's label instead of the number.
 const labelFilter = "|label"
-
-// MinVersion keeps labels, lines and positions from a leader that would expand them to nothing.
-func (r Rule) MinVersion() clusterversion.Version {
-	all := r.Key + r.Message + r.Detail + cmp.Or(r.Threshold, &Threshold{}).Value
-	line := strings.Contains(all, "${line}") && !strings.Contains(string(r.Event.Pattern), "<line>")
-	dollar := strings.Contains(all, "${dollar}") && !strings.Contains(string(r.Event.Pattern), "<dollar>")
-	if line || dollar || strings.Contains(all, labelFilter+"}") || strings.Contains(all, "${#") {
-		return clusterversion.V3
-	}
-	return clusterversion.V1
-}
 
 // Check validates a rule, including the names of its traps and variables.
 func Check(r Rule, names *mib.Table) error {

@@ -5,13 +5,12 @@ import (
 
 	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 func TestLabels(t *testing.T) {
 	rule, names := parseRules(`{name: a, event: {trap: linkDown}, message: "${ifOperStatus|label} ${ifOperStatus} ${ifIndex|label}"}`)[0], mib.NewTable(nil)
-	if err := Check(rule, names); err != nil || clusterversion.Needed(rule) != clusterversion.V3 {
-		t.Errorf("version %d, %v", clusterversion.Needed(rule), err)
+	if err := Check(rule, names); err != nil {
+		t.Error(err)
 	}
 	trap := &futago.Trap{SNMP: &futago.SNMPFields{Varbinds: []futago.Varbind{{OID: "1.3.6.1.2.1.2.2.1.8.7", Value: "2"}, {OID: "1.3.6.1.2.1.2.2.1.1.7", Value: "7"}}}}
 	if got := (variables{view: view{Trap: trap, names: names}, matcher: must(Compile(rule)).event}).expand(rule.Message); got != "down 2 7" {

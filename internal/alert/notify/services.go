@@ -47,7 +47,7 @@ var (
 	withoutBrackets = strings.NewReplacer("[", "［", "]", "］").Replace
 )
 
-// chatServices has the presets that need cluster version 6.
+// chatServices has the presets of chat services, by name.
 var chatServices = map[string]chatService{
 	"discord":     {limit: 2000, open: fence + "\n", close: "\n" + fence, escape: withoutBackticks, request: discordRequest},
 	"mattermost":  {limit: maxChatText, open: fence + "\n", close: "\n" + fence, escape: withoutAngles, request: textRequest},

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/lazy"
 )
@@ -42,18 +41,6 @@ const (
 
 // slackEscaper keeps an alert's values from making links and mentions. A template may make them.
 var slackEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")
-
-// MinVersion implements [clusterversion.Gated].
-func (w Webhook) MinVersion() clusterversion.Version {
-	_, isChatService := chatServices[w.Preset]
-	switch {
-	case isChatService:
-		return clusterversion.V6
-	case w.Preset == amPreset:
-		return clusterversion.V4
-	}
-	return clusterversion.V1
-}
 
 func (w *Webhook) validate() error {
 	switch {

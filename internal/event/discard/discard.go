@@ -6,16 +6,12 @@ import (
 	"net/netip"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
 // Kind marks the body that stands for the discarded copies of a batch. No receiver creates a
 // trap of this kind. The body's key is that of the rule.
 const Kind = futago.KindInternal
-
-// Since is the cluster version from which a batch can have such a body.
-const Since = clusterversion.V7
 
 // Key identifies a rule.
 func Key(rule string) futago.Key { return futago.NewKey(Kind, netip.Addr{}, []byte(rule)) }

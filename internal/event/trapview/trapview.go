@@ -82,3 +82,10 @@ func DifferingTime(t *futago.Trap, arrival time.Time) time.Time {
 	}
 	return at
 }
+
+// refusedByOlderRelease recognises what releases without the flag wrote. The prefixes are
+// theirs and never change.
+func refusedByOlderRelease(t *futago.Trap) bool {
+	return t.Kind == futago.KindSNMPTrap &&
+		(strings.HasPrefix(t.Problem, `community "`) || !t.Parsed && strings.HasPrefix(t.Message, "SNMPv3 message not accepted"))
+}

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -26,7 +25,7 @@ type budgeted struct {
 
 func newBudgeted(t *testing.T, memory int64) budgeted {
 	t.Helper()
-	return budgeted{newSite(t, clusterversion.V3), catalog.NewBudget(memory)}
+	return budgeted{newSite(t), catalog.NewBudget(memory)}
 }
 
 func (b budgeted) editor() catalog.Editor {
@@ -74,8 +73,8 @@ func (b budgeted) use(budget *catalog.Budget) (u *futago.Budget) {
 func TestPairsAreLimited(t *testing.T) {
 	b := newBudgeted(t, 64<<30)
 	const monitor = `{"name":"m#","on":"linux","ping":{}}`
-	b.Must(b.addNodes(500))
-	b.refused("250005 pairs", func() error { return b.setEach(monitoring.Monitors, 500, monitor) })
+	b.Must(b.addNodes(498))
+	b.refused("250008 pairs", func() error { return b.setEach(monitoring.Monitors, 500, monitor) })
 	b.Must(b.setEach(monitoring.Monitors, 499, monitor))
 	b.refused("pairs", func() error { return b.addNodes(501) })
 }

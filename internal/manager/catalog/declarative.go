@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -22,7 +21,7 @@ import (
 // partsOf returns the test for what a declarative removal of nodes may take along: their silences,
 // and the monitors and dependencies that their templates have made for them.
 func (e Editor) partsOf(ctx context.Context, x *node.Index, nodes []futago.FacilityID) (func(resource.Target) bool, error) {
-	s, err := readSite(ctx, e.Replica.Records(), x, e.version())
+	s, err := readSite(ctx, e.Replica.Records(), x)
 	if err != nil {
 		return nil, err
 	}
@@ -88,25 +87,17 @@ func (e Editor) newTemplateChange(ctx context.Context) (t templateChange, err er
 		Editor: e, overlay: e.newOverlay(x, futago.RepositoryChange{}),
 		options: resource.Change{Force: request.Force, MayWrite: request.MayWrite, By: e.By},
 	}
-	t.before, err = readSite(ctx, e.Replica.Records(), x, e.version())
+	t.before, err = readSite(ctx, e.Replica.Records(), x)
 	return t, err
 }
 
 // UpdateTemplate has a template's monitors follow its newest version, in one entry.
 func (e Editor) UpdateTemplate(ctx context.Context, in templates.TemplateUpdate) (out templates.UpdateOutcome, _ error) {
 	name := in.Template
-	if e.version() < clusterversion.V7 {
-		if err := e.Require(ctx, clusterversion.V7); err != nil {
-			return out, err
-		}
-	}
 	err := e.edit(ctx, func(ctx context.Context, _ bool) (plan, error) {
 		t, err := e.newTemplateChange(ctx)
 		if err != nil {
 			return plan{}, err
-		}
-		if !t.before.library.Recorded {
-			return plan{}, futago.Errorf(futago.CodeUnavailable, "the leader is still recording the templates of monitors").WithAction("try again")
 		}
 		installed := templates.Lookup(t.before.all, name)
 		if !installed.Exists() {
@@ -133,7 +124,7 @@ func (t *templateChange) leave(next *templates.Available) error {
 	outdated := next.Outdated(t.before.Site)
 	if len(outdated) > 0 {
 		warning := inputfact.MonitorsStay
-		if next.Exists() && next.Recorded {
+		if next.Exists() {
 			warning = inputfact.MonitorsOutdated
 		}
 		t.overlay.notes = append(t.overlay.notes, fact.Text(warning.New(next.Name, human.Few(outdated))))
@@ -143,9 +134,6 @@ func (t *templateChange) leave(next *templates.Available) error {
 
 // keepVersions stores exactly these earlier definitions of a template.
 func (t *templateChange) keepVersions(template string, versions map[string]*templates.Template) error {
-	if t.version() < clusterversion.V7 {
-		return nil
-	}
 	var b record.Batch
 	stored := t.before.library.Earlier
 	for _, name := range slices.Sorted(maps.Keys(stored)) {

@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/task/tasktest/replicatest"
@@ -19,7 +18,7 @@ const tree = `{"nodes":[{"id":"a","platform":"linux"},{"id":"b"},{"id":"c"}],
 	"scopes":[{"id":"TOP","nodes":["c"]},{"id":"MID","parent":"TOP"},{"id":"LOW","parent":"MID","nodes":["a","b","c"]},{"id":"SPARE"}]}`
 
 func newTree(t *testing.T) site {
-	s := site{replicatest.NewSoloAt(t, siteTime, clusterversion.Supported)}
+	s := site{replicatest.NewSolo(t, siteTime)}
 	s.Must(s.merge(&resource.Request{}, tree))
 	s.Must(s.set(&resource.Request{}, monitoring.Monitors, `[{"name":"ping","on":"TOP","ping":{}},{"name":"os","on":"linux","ping":{}}]`))
 	return s

@@ -33,7 +33,7 @@ const editTimeout = 20 * time.Second
 // Of returns the catalog of a replica.
 func Of(r *task.Replica, keys resource.Keys) resource.Catalog {
 	return resource.Catalog{
-		Kinds: kinds.All, Reader: r.Records(), Keys: keys, Version: r.Machine.Version(),
+		Kinds: kinds.All, Reader: r.Records(), Keys: keys,
 		Contains: func(scope, node string) bool {
 			return slices.Contains(r.Machine.Index().Nodes(futago.FacilityID(scope)), futago.FacilityID(node))
 		},
@@ -98,7 +98,6 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 		if err := e.adoptDependencies(ctx, k, &c); err != nil {
 			return p, err
 		}
-		c.Set = withoutOrigins(k, e.version(), c.Set)
 		catalog := Of(e.Replica, e.Keys)
 		catalog.Now = e.Now()
 		p.batch, out, err = catalog.Plan(ctx, k, c)
@@ -275,15 +274,10 @@ func (e Editor) complete(ctx context.Context, b *record.Batch, nodes *command.Ch
 	if err := destination.Start(ctx, e.Replica.Records(), b, max(start.Event, 1)-1); err != nil {
 		return err
 	}
-	if err := e.markNewSite(ctx, b); err != nil {
-		return err
-	}
 	var removed []futago.FacilityID
-	if nodes != nil && e.Replica.Machine.Version() >= clusterversion.V3 {
-		removed = nodes.Change.Remove
-	}
 	var moves []report.Move
-	if nodes != nil && e.Replica.Machine.Version() >= clusterversion.V5 {
+	if nodes != nil {
+		removed = nodes.Change.Remove
 		moves = report.Moves(e.Replica.Machine.Index(), nodes.Change)
 	}
 	return report.Journal(ctx, e.Replica.Records(), b, start.Changed, moves, removed...)
@@ -296,7 +290,7 @@ func (e Editor) Rewrite(ctx context.Context, b *record.Batch) error {
 		return err
 	}
 	at, _, err := record.Positions.Get(ctx, e.Replica.Records(), record.Configuration)
-	if at.Proposal == e.ID.String() { // below cluster version 3, not every kind takes a step
+	if at.Proposal == e.ID.String() { // otherwise another change has followed, and the next call fails
 		b.Step = at.Step
 	}
 	return err

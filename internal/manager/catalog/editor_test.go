@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/raftfsm/command"
@@ -33,7 +32,7 @@ func (s site) overtaken(other func() error) catalog.Editor {
 }
 
 func TestReferencesCannotRace(t *testing.T) {
-	s, none := newSite(t, clusterversion.V3), &resource.Request{}
+	s, none := newSite(t), &resource.Request{}
 	s.Must(s.set(none, kinds.JobQueues, `[{"name":"q"}]`))
 	unit := `[{"id":"u","jobs":[{"id":"j","queue":"q","on":"x-web1","run":{"command":"true"}}]}]`
 	e := s.overtaken(func() error { return s.set(none, kinds.JobUnits, unit) })
@@ -56,7 +55,7 @@ func TestReferencesCannotRace(t *testing.T) {
 
 // A node's removal that apply refuses must leave the monitors and triggers that went with it.
 func TestRefusedRemovalChangesNothing(t *testing.T) {
-	s := newSite(t, clusterversion.V3)
+	s := newSite(t)
 	var before map[object]string
 	e, calls := s.overtaken(func() error {
 		s.AddNodes("x-new") // takes no step, so only the last part is refused
@@ -77,7 +76,7 @@ func TestRefusedRemovalChangesNothing(t *testing.T) {
 }
 
 func TestRepeatedRequest(t *testing.T) {
-	s, none := newSite(t, clusterversion.V3), &resource.Request{}
+	s, none := newSite(t), &resource.Request{}
 	for _, c := range []struct {
 		kind   resource.Kind
 		change resource.Change
@@ -94,22 +93,8 @@ func TestRepeatedRequest(t *testing.T) {
 	}
 }
 
-// Below version 3, the log has only entries that a manager of that version applies.
-func TestOlderClusterGetsItsOwnEntries(t *testing.T) {
-	s := newSite(t, clusterversion.V2)
-	s.Must(s.remove(&resource.Request{Force: true}, kinds.Calendars, "x-office"))
-	s.Must(s.remove(&resource.Request{}, kinds.Nodes, "x-old"))
-	for _, e := range s.Entries {
-		p, err := command.Decode(e.Data)
-		s.Must(err)
-		if clusterversion.Needed(p) > clusterversion.V2 {
-			t.Errorf("entry %d needs version 3: %s", e.Index, e.Data)
-		}
-	}
-}
-
 func TestDanglingReport(t *testing.T) {
-	s := newSite(t, clusterversion.V3)
+	s := newSite(t)
 	var d catalog.Dangling
 	if lines := d.Await(t.Context(), s.Replica()); len(lines) > 0 {
 		t.Errorf("a sound site: %q", lines)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago/internal/event/community"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/kinds"
@@ -47,8 +46,7 @@ func (e Editor) recall(ctx context.Context) (bool, error) {
 // commitAndRecord commits a plan that makes these changes.
 func (e Editor) commitAndRecord(ctx context.Context, p plan, changes []effect.Change, try byte) error {
 	recorder := effect.RecorderOf(ctx)
-	// An older manager recognises a repeated request only by its plain ID.
-	if recorder != nil && e.Replica.Machine.Version() >= clusterversion.V6 {
+	if recorder != nil {
 		e.ID = e.idFor(recorder.Judge(changes))
 	}
 	err := e.Budget.spend(ctx, e.Replica, p, func() error { return e.commit(ctx, p, try) })

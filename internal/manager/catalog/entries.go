@@ -2,9 +2,7 @@ package catalog
 
 import (
 	"context"
-	"encoding/binary"
 	"encoding/json"
-	"slices"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
@@ -17,7 +15,7 @@ import (
 
 // entryOf is the storage of the kinds that apply knows. It returns nil for any other
 // document, which travels in a batch.
-func (e Editor) entryOf(ctx context.Context, k resource.Kind, d record.Doc, v clusterversion.Version) (command.Proposal, error) {
+func (e Editor) entryOf(ctx context.Context, k resource.Kind, d record.Doc) (command.Proposal, error) {
 	switch k {
 	case kinds.JobUnits:
 		p := &command.PutJobUnit{}
@@ -51,10 +49,6 @@ func (e Editor) entryOf(ctx context.Context, k resource.Kind, d record.Doc, v cl
 		err := json.Unmarshal(d.Value, &p.Registration)
 		p.Registration.Revision++
 		return p, err
-	case kinds.Calendars:
-		if p := (&command.PutCalendar{}); v < clusterversion.V2 {
-			return either(d, p, &p.Calendar, &command.DeleteCalendar{Name: d.Name})
-		}
 	}
 	return nil, nil
 }
@@ -94,16 +88,15 @@ func (e Editor) introduceGroups(ctx context.Context, parts []command.Proposal) (
 	return append(first, parts...), nil
 }
 
-// commit proposes a plan. From cluster version 3 it is one atomic entry, which apply refuses
+// commit proposes a plan. It is one atomic entry, which apply refuses
 // if any configuration has changed since the plan was made.
 func (e Editor) commit(ctx context.Context, p plan, try byte) error {
 	version, c, b := e.Replica.Machine.Version(), Of(e.Replica, e.Keys), p.batch
 	var parts []command.Proposal
-	var endsWithDocument bool
 	b.Writes = nil
 	for _, w := range p.batch.Writes {
 		k := c.KindOf(w)
-		part, err := e.entryOf(ctx, k, w, version)
+		part, err := e.entryOf(ctx, k, w)
 		if err != nil {
 			return err
 		}
@@ -115,7 +108,6 @@ func (e Editor) commit(ctx context.Context, p plan, try byte) error {
 		if k == nil {
 			continue
 		}
-		endsWithDocument = part == nil && p.repository == nil
 		if writing := resource.RequestOf(ctx).Writing; writing != nil && !p.dryRun {
 			writing(ctx, k, w.Name)
 		}
@@ -128,9 +120,6 @@ func (e Editor) commit(ctx context.Context, p plan, try byte) error {
 	if len(b.Writes) > 0 {
 		need = max(need, b.MinVersion())
 	}
-	if p.beside != nil {
-		need = max(need, clusterversion.V6)
-	}
 	if err == nil {
 		err = b.Check()
 	}
@@ -139,7 +128,6 @@ func (e Editor) commit(ctx context.Context, p plan, try byte) error {
 	}
 	// Adding nodes and scopes leaves every reference valid, and they have their own revision.
 	onlyAdds := p.repository != nil && len(p.repository.Change.Remove) == 0 && len(b.Writes) == 0
-	fitsOneEntry := version >= clusterversion.V6 || tokenRemovals(parts) < 2
 	switch records := command.Of(entry.WriteRecords(b)); {
 	case err != nil || p.dryRun || len(parts)+len(b.Writes) == 0:
 		return err
@@ -147,33 +135,11 @@ func (e Editor) commit(ctx context.Context, p plan, try byte) error {
 		return e.define(ctx, e.ID, parts, entry.Define{Records: &b, Beside: p.beside})
 	case len(parts) == 0:
 		return e.Propose(ctx, e.ID, records)
-	case max(version, need) >= clusterversion.V3 && !onlyAdds && fitsOneEntry:
-		return e.define(ctx, e.ID, parts, entry.Define{Records: &b})
-	case len(b.Writes) > 0 && endsWithDocument:
-		return e.proposeEach(ctx, try, append(parts, records))
-	case len(b.Writes) > 0:
-		return e.proposeEach(ctx, try, slices.Insert(parts, 0, records))
-	case len(parts) > 1 && version >= clusterversion.V2 && !slices.ContainsFunc(parts, notDefinition):
-		return e.define(ctx, attemptID(e.ID, try), parts, entry.Define{})
+	case onlyAdds && len(parts) == 1:
+		return e.Propose(ctx, attemptID(e.ID, try), p.repository)
 	default:
-		return e.proposeEach(ctx, try, parts)
+		return e.define(ctx, e.ID, parts, entry.Define{Records: &b})
 	}
-}
-
-// tokenRemovals counts the parts that remove a token. Below cluster version 6, an entry takes one.
-func tokenRemovals(parts []command.Proposal) (n int) {
-	for _, p := range parts {
-		if p.EntryType() == command.TypeDeleteToken {
-			n++
-		}
-	}
-	return n
-}
-
-// notDefinition reports what cluster version 2 cannot combine in one entry.
-func notDefinition(p command.Proposal) bool {
-	t := p.EntryType()
-	return t != command.TypePutJobUnit && t != command.TypePutTrigger && t != command.TypePutGroup
 }
 
 // define proposes d with these parts.
@@ -192,18 +158,4 @@ func (e Editor) define(ctx context.Context, id command.ID, parts []command.Propo
 func attemptID(id command.ID, try byte) command.ID {
 	id[len(id)-1] += try
 	return id
-}
-
-// proposeEach commits entries one by one. The last has the request's ID, which marks its completion.
-func (e Editor) proposeEach(ctx context.Context, try byte, parts []command.Proposal) error {
-	for i, p := range parts {
-		id := attemptID(e.ID, try)
-		binary.BigEndian.PutUint32(id[:], binary.BigEndian.Uint32(id[:])+uint32(len(parts)-1-i))
-		if err := e.Propose(ctx, id, p); err != nil && i > 0 {
-			return futago.Errorf(futago.CodeUnknown, "only the first %d of %d parts of the change were made", i, len(parts)).Wrap(err)
-		} else if err != nil {
-			return err
-		}
-	}
-	return nil
 }

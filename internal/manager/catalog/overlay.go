@@ -130,7 +130,6 @@ func (o *overlay) plan(ctx context.Context, k resource.Kind, c resource.Change) 
 			return err
 		}
 	}
-	c.Set = withoutOrigins(k, o.catalog.Version, c.Set)
 	return o.add(o.catalog.Plan(ctx, k, c))
 }
 

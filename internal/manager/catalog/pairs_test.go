@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/raftfsm/command"
@@ -22,7 +21,7 @@ func (s site) addLinuxNode(id futago.FacilityID, address string) {
 }
 
 func TestUnconfirmedNodeIsNotReplaced(t *testing.T) {
-	s := newSite(t, clusterversion.Supported)
+	s := newSite(t)
 	s.addLinuxNode("x-fs3", "192.0.2.33")
 	replace := func() error {
 		return s.set(&resource.Request{}, kinds.Pairs, `[{"name":"x-files","nodes":["x-fs1","x-fs3"]}]`)

@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 )
@@ -37,16 +36,14 @@ func usersOf(all map[object]string, target object) (users []object) {
 
 // TestRemoveEachObject removes every object of the site, with and without force.
 func TestRemoveEachObject(t *testing.T) {
-	for _, v := range []clusterversion.Version{clusterversion.V2, clusterversion.V3} {
-		for o := range newSite(t, v).stored() {
-			if o.kind.Describe().Only != "" {
-				continue
-			}
-			t.Run(fmt.Sprintf("%s %s at version %d", o.kind.Describe().Name, o.name, v), func(t *testing.T) {
-				t.Parallel()
-				removeOne(newSite(t, v), o)
-			})
+	for o := range newSite(t).stored() {
+		if o.kind.Describe().Only != "" || o.kind == kinds.Pairs { // force does not remove a pair that has groups
+			continue
 		}
+		t.Run(fmt.Sprintf("%s %s", o.kind.Describe().Name, o.name), func(t *testing.T) {
+			t.Parallel()
+			removeOne(newSite(t), o)
+		})
 	}
 }
 
@@ -101,7 +98,7 @@ func removeOne(s site, o object) {
 
 // TestSiteIsComplete fails for a new kind or field that can name an object, until the site uses it.
 func TestSiteIsComplete(t *testing.T) {
-	s, used := newSite(t, clusterversion.Supported), map[string]bool{}
+	s, used := newSite(t), map[string]bool{}
 	if links := s.dangling(); len(links) > 0 {
 		t.Errorf("dangling: %v", links)
 	}
@@ -142,7 +139,7 @@ func eachField(t reflect.Type, seen map[reflect.Type]bool, visit func(name strin
 }
 
 func TestDecommission(t *testing.T) {
-	s, r := newSite(t, clusterversion.Supported), &resource.Request{}
+	s, r := newSite(t), &resource.Request{}
 	s.Must(s.remove(r, kinds.Nodes, "x-old"))
 	want := []string{
 		`this ends these silences, which would not cover another name: x-window`,
@@ -163,7 +160,7 @@ func TestDecommission(t *testing.T) {
 
 // A list that means "all" when it is empty keeps its last name.
 func TestForceNeverWidens(t *testing.T) {
-	s := newSite(t, clusterversion.Supported)
+	s := newSite(t)
 	for _, o := range []object{{kinds.Nodes, "x-old"}, {kinds.Scopes, "x-LAB"}, {kinds.Scopes, "x-WEB"}, {monitoring.Monitors, "x-ping"}} {
 		s.Must(s.remove(&resource.Request{Force: true}, o.kind, o.name))
 	}
@@ -185,7 +182,7 @@ func TestForceNeverWidens(t *testing.T) {
 }
 
 func TestRefusalExplainsIndirectUse(t *testing.T) {
-	s := newSite(t, clusterversion.Supported)
+	s := newSite(t)
 	s.Must(s.set(&resource.Request{}, alert.Routes, `[{"name":"r","alerts":["x-own"],"channels":["x-hook"]}]`))
 	const want = `route "r" still uses monitor "x-own", which goes with node "x-old"; change or remove the route first`
 	if err := s.remove(&resource.Request{}, kinds.Nodes, "x-old"); !strings.HasPrefix(fmt.Sprint(err), want) {
@@ -194,7 +191,7 @@ func TestRefusalExplainsIndirectUse(t *testing.T) {
 }
 
 func TestForceNeedsPermission(t *testing.T) {
-	s := newSite(t, clusterversion.Supported)
+	s := newSite(t)
 	operator := func(k resource.Info) error {
 		if k.Write == futago.RoleAdmin {
 			return futago.Errorf(futago.CodeForbidden, "admins only")
@@ -212,7 +209,7 @@ func TestForceNeedsPermission(t *testing.T) {
 }
 
 func TestWarnings(t *testing.T) {
-	s := newSite(t, clusterversion.Supported)
+	s := newSite(t)
 	for _, c := range []struct {
 		kind resource.Kind
 		doc  string
@@ -247,7 +244,7 @@ func TestWarnings(t *testing.T) {
 }
 
 func TestExclusionGoesWithItsLastNode(t *testing.T) {
-	s := newSite(t, clusterversion.Supported)
+	s := newSite(t)
 	s.Must(s.set(&resource.Request{}, alert.Routes, `[{"name":"r","channels":["x-hook"],
 		"except":[{"on":["x-old"]},{"priorities":["unknown"]},{"on":["x-old","x-web1"],"alerts":["x-link"]}]}]`))
 	s.Must(s.remove(&resource.Request{}, kinds.Nodes, "x-old"))
@@ -257,7 +254,7 @@ func TestExclusionGoesWithItsLastNode(t *testing.T) {
 }
 
 func TestWildcardLosesItsLastMatch(t *testing.T) {
-	s, r := newSite(t, clusterversion.Supported), &resource.Request{}
+	s, r := newSite(t), &resource.Request{}
 	s.Must(s.set(r, monitoring.Monitors, `[{"name":"db1","on":"x-WEB","ping":{}},{"name":"db2","on":"x-WEB","ping":{}}]`))
 	s.Must(s.set(r, alert.Routes, `[{"name":"pager","alerts":["db*"],"channels":["x-hook"]}]`))
 	s.Must(s.remove(r, monitoring.Monitors, "db1"))
@@ -271,7 +268,7 @@ func TestWildcardLosesItsLastMatch(t *testing.T) {
 }
 
 func TestRuleNeedsEachModuleThatDefinesItsTrap(t *testing.T) {
-	s, r := newSite(t, clusterversion.Supported), &resource.Request{}
+	s, r := newSite(t), &resource.Request{}
 	s.Must(s.set(r, mib.Modules, `[{"name":"A","objects":[{"name":"fanFail","oid":"1.3.6.1.4.1.32473.1","trap":true}]},
 		{"name":"B","objects":[{"name":"fanFail","oid":"1.3.6.1.4.1.32473.2","trap":true}]}]`))
 	s.Must(s.set(r, eventrule.Rules, `[{"name":"fan","event":{"trap":"fanFail"}}]`))

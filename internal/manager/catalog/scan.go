@@ -5,7 +5,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/task"
 )
 
@@ -14,8 +13,6 @@ const (
 	scanPatience = 200 * time.Millisecond
 	// scanRest times the duration of a scan passes before the next one, if it took that long.
 	scanRest = 20
-	// unsteppedInterval applies below cluster version 3, where not every change is a step.
-	unsteppedInterval = 5 * time.Second
 )
 
 // cachedScan keeps the result of reading the whole configuration, until that changes.
@@ -37,7 +34,7 @@ func (c *cachedScan[T]) get(ctx context.Context, r *task.Replica, scan func(cont
 	}
 	c.mu.Lock()
 	now := time.Now()
-	outdated := c.replica != r || c.stamp != at || r.Machine.Version() < clusterversion.V3 && now.Sub(c.scanned) > unsteppedInterval
+	outdated := c.replica != r || c.stamp != at
 	if outdated && now.After(c.notBefore) {
 		c.replica, c.stamp, c.scanned, c.notBefore, c.done = r, at, now, now.Add(time.Hour), make(chan struct{})
 		go func() { c.store(scan(context.WithoutCancel(ctx), r)) }()

@@ -22,7 +22,7 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 	for i, doc := range c.Set {
 		_ = json.Unmarshal(doc, &list[i]) // planning reports an invalid one
 	}
-	s, err := viewSite(ctx, e.Replica.Records(), e.Replica.Machine.Index(), e.version())
+	s, err := viewSite(ctx, e.Replica.Records(), e.Replica.Machine.Index())
 	if err != nil {
 		return w, err
 	}
@@ -32,9 +32,7 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 			return w, err
 		}
 	}
-	if templates.Recorded(s.all) {
-		w.Warnings = append(w.Warnings, templates.Adopt(s.all, s.Site, list)...)
-	}
+	w.Warnings = append(w.Warnings, templates.Adopt(s.all, s.Site, list)...)
 	survey := templates.NewSurvey(s.all, s.Site)
 	request := resource.RequestOf(ctx)
 	whole := c.IfMatch != "" || request.Merged || request.ListsAllUses

@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -54,8 +53,8 @@ var objects = map[string]string{
 	"settings/registration": `[{"revision":0,"rules":[{"subnet":"192.0.2.0/24","scopes":["x-LAB"]}]}]`,
 }
 
-// sinceV3 are further objects, with fields of cluster version 3, or of later kinds.
-var sinceV3 = map[string]string{
+// laterObjects are further objects, with fields of cluster version 3, or of later kinds.
+var laterObjects = map[string]string{
 	"credentials":    `[{"name":"x-campus","snmp":{"community":"c"}}]`,
 	"dashboards":     `[{"name":"x-board","panels":[{"metric":"cpu_used_percent","on":"x-web2"}]}]`,
 	"discoveries":    `[{"name":"x-sweep","every":"24h","ranges":["192.0.2.1@x-host"],"via":"x-host","scope":"x-web2","calendar":"x-office","credentials":["x-campus"],"disabled":true}]`,
@@ -78,8 +77,8 @@ func decode[T any](tb testing.TB, text string) (v T) {
 	return v
 }
 
-func newSite(t *testing.T, v clusterversion.Version) site {
-	s := site{replicatest.NewSoloAt(t, siteTime, v)}
+func newSite(t *testing.T) site {
+	s := site{replicatest.NewSolo(t, siteTime)}
 	_, err := s.Editor().ChangeRepository(t.Context(), func(e *node.Edit) error {
 		return e.Import(futago.Repository{Nodes: decode[[]futago.Node](t, objects["nodes"]), Scopes: decode[[]futago.Scope](t, objects["scopes"])}, false)
 	})
@@ -89,26 +88,20 @@ func newSite(t *testing.T, v clusterversion.Version) site {
 			s.Must(s.set(&resource.Request{}, k, text))
 		}
 	}
-	if v >= clusterversion.V3 {
-		_, err = s.Editor().ChangeRepository(t.Context(), func(e *node.Edit) error {
-			return e.PutNode(futago.Node{ID: "x-batch", Via: "x-host", Credentials: []string{"x-campus"}})
-		})
-		s.Must(err)
-	}
+	_, err = s.Editor().ChangeRepository(t.Context(), func(e *node.Edit) error {
+		return e.PutNode(futago.Node{ID: "x-batch", Via: "x-host", Credentials: []string{"x-campus"}})
+	})
+	s.Must(err)
 	for _, k := range kinds.All {
-		if text := sinceV3[k.Describe().Plural]; text != "" && v >= max(clusterversion.V3, k.Describe().Since) {
+		if text := laterObjects[k.Describe().Plural]; text != "" {
 			s.Must(s.set(&resource.Request{}, k, text))
 		}
 	}
-	if v >= clusterversion.V5 {
-		s.Must(s.set(&resource.Request{}, kinds.At("/api/v1/monitors"), `[{"name":"x-used","on":"x-WEB","ping":{},"uses":[{"node":"x-old","paused":true}]}]`))
-	}
-	if v >= clusterversion.V6 {
-		s.addLinuxNode("x-fs1", "192.0.2.31")
-		s.addLinuxNode("x-fs2", "192.0.2.32")
-		s.Must(s.set(&resource.Request{}, kinds.Pairs, `[{"name":"x-files","nodes":["x-fs1","x-fs2"]}]`))
-		s.Must(s.set(&resource.Request{}, kinds.At("/api/v1/groups"), `[{"name":"x-share","pair":"x-files","resources":[{"name":"smb","exec":{"start":"true"}}]}]`))
-	}
+	s.Must(s.set(&resource.Request{}, kinds.At("/api/v1/monitors"), `[{"name":"x-used","on":"x-WEB","ping":{},"uses":[{"node":"x-old","paused":true}]}]`))
+	s.addLinuxNode("x-fs1", "192.0.2.31")
+	s.addLinuxNode("x-fs2", "192.0.2.32")
+	s.Must(s.set(&resource.Request{}, kinds.Pairs, `[{"name":"x-files","nodes":["x-fs1","x-fs2"]}]`))
+	s.Must(s.set(&resource.Request{}, kinds.At("/api/v1/groups"), `[{"name":"x-share","pair":"x-files","resources":[{"name":"smb","exec":{"start":"true"}}]}]`))
 	return s
 }
 

@@ -14,9 +14,9 @@ import (
 // monitorDecoder returns a stored monitor with masked secrets.
 type monitorDecoder func(record.Doc) (monitoring.Monitor, error)
 
-// readMonitors returns all monitors. Where origins are recorded, it spares decoding the site's own,
+// readMonitors returns all monitors. It spares decoding the site's own,
 // which then have only their names.
-func readMonitors(ctx context.Context, r record.Reader, recorded bool, decode monitorDecoder) ([]monitoring.Monitor, error) {
+func readMonitors(ctx context.Context, r record.Reader, decode monitorDecoder) ([]monitoring.Monitor, error) {
 	docs, err := r.Scan(ctx, monitoring.Monitors.Class, record.Range{})
 	if err != nil {
 		return nil, err
@@ -24,7 +24,7 @@ func readMonitors(ctx context.Context, r record.Reader, recorded bool, decode mo
 	list := make([]monitoring.Monitor, len(docs))
 	for i, d := range docs {
 		list[i].Name = d.Name
-		if recorded && !bytes.Contains(d.Value, []byte(`"from":{`)) {
+		if !bytes.Contains(d.Value, []byte(`"from":{`)) {
 			continue
 		}
 		if list[i], err = decode(d); err != nil {

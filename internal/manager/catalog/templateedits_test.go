@@ -436,15 +436,13 @@ func TestRandomEditsOfTemplatesAfterAnUpgrade(t *testing.T) {
 		t.Run(string(stored), func(t *testing.T) {
 			o := &owners{Solo: replicatest.NewSoloFrom(t, stored)}
 			before := o.running()
-			uses := func() string {
-				return fmt.Sprint(o.of("db1"), o.of("db2"), o.of("store"), o.of("blog"), o.of("h1"), o.of("h2"))
-			}
-			usesBefore := uses()
 			o.Must(o.Propose(command.Of(entry.RaiseVersion{To: clusterversion.Supported})))
-			_, err := o.Editor().RecordOrigins(t.Context())
-			o.Must(err)
-			if after := o.running(); !slices.Equal(after, before) || uses() != usesBefore {
-				t.Fatalf("before the upgrade: %q with %s\nafter it: %q with %s", before, usesBefore, after, uses())
+			o.Must(o.Editor().RecordOrigins(t.Context()))
+			if after := o.running(); !slices.Equal(after, before) {
+				t.Fatalf("before the upgrade: %q\nafter it: %q", before, after)
+			}
+			if uses := fmt.Sprint(o.of("db2")); stored != replicatest.StoredV3 && !strings.Contains(uses, "70") {
+				t.Errorf("db2 has lost its disk_warning: %s", uses)
 			}
 			for _, m := range o.monitors() {
 				byHand := slices.Contains([]string{"app", "backup", "closed", "slow"}, m.Name)

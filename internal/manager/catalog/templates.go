@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -26,11 +25,6 @@ func (e Editor) addPlanInputs(ctx context.Context, s *templates.Site, needsAgent
 
 // UseTemplate plans an intent and commits it in one entry.
 func (e Editor) UseTemplate(ctx context.Context, in templates.TemplateIntent) (out templates.TemplateOutcome, _ error) {
-	if in.Use != "" && e.version() < clusterversion.V8 {
-		if err := e.Require(ctx, clusterversion.V8); err != nil {
-			return out, err
-		}
-	}
 	err := e.edit(ctx, func(ctx context.Context, repeated bool) (plan, error) {
 		x := e.Replica.Machine.Index()
 		planned, err := e.planIntent(ctx, x, &in)
@@ -54,11 +48,11 @@ func (e Editor) UseTemplate(ctx context.Context, in templates.TemplateIntent) (o
 }
 
 func (e Editor) planIntent(ctx context.Context, x *node.Index, in *templates.TemplateIntent) (none templates.Plan, _ error) {
-	site, err := readSite(ctx, e.Replica.Records(), x, e.version())
+	site, err := readSite(ctx, e.Replica.Records(), x)
 	if err != nil {
 		return none, err
 	}
-	request := in.Request(e.Replica.Machine.Version() >= clusterversion.V5)
+	request := in.Request()
 	t, err := templates.FindFor(site.all, site.Site, in.Template, &request)
 	if err != nil {
 		return none, err
@@ -81,7 +75,7 @@ func (e Editor) planIntent(ctx context.Context, x *node.Index, in *templates.Tem
 func (e Editor) editWithTemplates(ctx context.Context, x *node.Index, draft *node.Edit, edit func(*node.Edit) error) (none templates.Writes, _ error) {
 	var unreadable error
 	site := sync.OnceValue(func() (s templateSite) { // most edits do not need it
-		s, unreadable = readSite(ctx, e.Replica.Records(), x, e.version())
+		s, unreadable = readSite(ctx, e.Replica.Records(), x)
 		return s
 	})
 	survey := sync.OnceValue(func() templates.Survey { return templates.NewSurvey(site().all, site().Site) })

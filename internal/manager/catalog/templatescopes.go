@@ -51,9 +51,5 @@ func (e Editor) extensions(ctx context.Context, w *templates.Writes) ([]string, 
 	if len(w.Joined) == 0 {
 		return nil, nil
 	}
-	recorded, err := recordsOrigins(ctx, e.Replica.Records(), e.version())
-	if err != nil || !recorded { // the template's own monitors could not be told from others
-		return nil, err
-	}
 	return w.Extensions(func(scope futago.FacilityID) ([]string, error) { return e.usersOfScope(ctx, scope) })
 }

@@ -108,6 +108,7 @@ func TestCommandStopsNoOtherNodesCheck(t *testing.T) {
 
 func TestStoredExemptionAndSharedScope(t *testing.T) {
 	o := &owners{Solo: replicatest.NewSoloFrom(t, replicatest.StoredV7)}
+	o.Must(o.Propose(command.Of(entry.RaiseVersion{To: clusterversion.Floor})))
 	doubts := func() (texts []string) {
 		survey, err := o.surveys.Survey(t.Context(), o.Replica())
 		o.Must(err)
@@ -118,7 +119,6 @@ func TestStoredExemptionAndSharedScope(t *testing.T) {
 	}
 	o.warned(strings.Join(doubts(), "\n"), "monitor shop-port is disabled for node h3, whose copy shop-port-h3 checks another target")
 	o.warned(o.use("nginx", "h4", "", nil), `this adds h4 to scope nginx, and so extends job unit "rotate"`)
-	o.Must(o.Propose(command.Of(entry.RaiseVersion{To: clusterversion.Supported})))
 	m := declared{owners: o}.monitor("shop-port-h3")
 	m.From.Replaces = true
 	doc, _ := json.Marshal(m)

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/task"
 )
@@ -23,41 +22,37 @@ type templateSite struct {
 	library templates.Library
 }
 
-func (e Editor) version() clusterversion.Version { return e.Replica.Machine.Version() }
-
 // readSite reads the templates with their monitors and dependencies. Secrets are masked.
-func readSite(ctx context.Context, r record.Reader, x *node.Index, v clusterversion.Version) (templateSite, error) {
-	return readSiteWith(ctx, r, x, v, decodeMonitor)
+func readSite(ctx context.Context, r record.Reader, x *node.Index) (templateSite, error) {
+	return readSiteWith(ctx, r, x, decodeMonitor)
 }
 
 // viewSite is [readSite] for a caller that changes nothing inside a monitor, and so can share it with others.
-func viewSite(ctx context.Context, r record.Reader, x *node.Index, v clusterversion.Version) (templateSite, error) {
+func viewSite(ctx context.Context, r record.Reader, x *node.Index) (templateSite, error) {
 	reading := newSharedReading()
-	s, err := readSiteWith(ctx, r, x, v, reading.decode)
+	s, err := readSiteWith(ctx, r, x, reading.decode)
 	if err == nil {
 		reading.publish()
 	}
 	return s, err
 }
 
-func readSiteWith(ctx context.Context, r record.Reader, x *node.Index, v clusterversion.Version, decode monitorDecoder) (s templateSite, err error) {
-	if s.library, err = readLibrary(ctx, r, v); err != nil {
+func readSiteWith(ctx context.Context, r record.Reader, x *node.Index, decode monitorDecoder) (s templateSite, err error) {
+	if s.library, err = readLibrary(ctx, r); err != nil {
 		return s, err
 	}
 	s.Index = x
-	if s.Monitors, err = readMonitors(ctx, r, s.library.Recorded, decode); err != nil {
+	if s.Monitors, err = readMonitors(ctx, r, decode); err != nil {
 		return s, err
 	}
 	if s.Dependencies, err = alert.Dependencies.All(ctx, r); err != nil {
 		return s, err
 	}
 	s.all = s.library.Available(s.Monitors)
-	s.Site = s.WithOrigins(s.all)
 	return s, nil
 }
 
-func readLibrary(ctx context.Context, r record.Reader, v clusterversion.Version) (l templates.Library, err error) {
-	l.BelowV8 = v < clusterversion.V8
+func readLibrary(ctx context.Context, r record.Reader) (l templates.Library, err error) {
 	if l.Own, err = templates.Templates.All(ctx, r); err != nil {
 		return l, err
 	}
@@ -72,8 +67,7 @@ func readLibrary(ctx context.Context, r record.Reader, v clusterversion.Version)
 			return l, err
 		}
 	}
-	l.Recorded, err = recordsOrigins(ctx, r, v)
-	return l, err
+	return l, nil
 }
 
 // Owners surveys the templates and their nodes, and keeps the survey until the configuration changes.
@@ -82,9 +76,8 @@ type Owners struct{ last atomic.Pointer[ownersAt] }
 
 type ownersAt struct {
 	templates.Survey
-	index   *node.Index
-	step    uint64
-	version clusterversion.Version
+	index *node.Index
+	step  uint64
 }
 
 // Survey returns the survey as of the last commit.
@@ -93,15 +86,15 @@ func (o *Owners) Survey(ctx context.Context, r *task.Replica) (none templates.Su
 	if err != nil {
 		return none, err
 	}
-	x, version, last := r.Machine.Index(), r.Machine.Version(), o.last.Load()
-	if last != nil && last.index == x && last.step == b.Step && last.version == version {
+	x, last := r.Machine.Index(), o.last.Load()
+	if last != nil && last.index == x && last.step == b.Step {
 		return last.Survey, nil
 	}
-	s, err := viewSite(ctx, r.Records(), x, version)
+	s, err := viewSite(ctx, r.Records(), x)
 	if err != nil {
 		return none, err
 	}
-	last = &ownersAt{templates.NewSurvey(s.all, s.Site), x, b.Step, version}
+	last = &ownersAt{templates.NewSurvey(s.all, s.Site), x, b.Step}
 	o.last.Store(last)
 	return last.Survey, nil
 }

@@ -1,8 +1,11 @@
 package migrate
 
 import (
+	"github.com/futago/futago/internal/alert/server/alerting"
 	"github.com/futago/futago/internal/job/server/jobalerts"
 	"github.com/futago/futago/internal/job/server/triggerrunner"
+	"github.com/futago/futago/internal/manager/catalog"
+	"github.com/futago/futago/internal/monitoring/server/monitors"
 	"github.com/futago/futago/internal/task"
 )
 
@@ -10,6 +13,10 @@ import (
 // package, and stays for as long as data from before it can be opened.
 var Steps = []task.Migration{
 	// Up to cluster version 8: monitoring and alerts.
+	catalog.SealCredentials,
+	catalog.RecordOrigins,
+	alerting.CompleteAlerts,
+	monitors.CompleteProblems,
 
 	// Up to cluster version 8: jobs and the cluster.
 	task.SplitReportCursor,

@@ -25,7 +25,6 @@ func (s Accounts) SingleSignOn() (sso.Service, error) {
 	}
 	return sso.Service{
 		Records: replica.Records(), Keys: s.Keys, Now: s.Env.Now,
-		Version: func() clusterversion.Version { return replica.Machine.Version() },
 		Write: func(ctx context.Context, fill func(*record.Batch) error) error {
 			return s.WriteRecords(ctx, service.Actor{Name: string(s.Env.Member), Proposal: task.NewID(), Local: true}, sso.Sequence, fill)
 		},

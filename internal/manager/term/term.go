@@ -245,7 +245,6 @@ func (t *Term) tasks() []func(context.Context) {
 		coordinator.Alerts{Env: env, Sink: t.Alerts, Coordinator: t.Groups, Outages: t.Outages}.Run,
 		h.ResealStarts,
 		catalog.SecretKeeper{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Run,
-		catalog.OriginKeeper{Env: env, Keys: h.Keys}.Run,
 		logins.Runner{Env: env, Dial: peer.DialFunc(h.Dial), Keys: h.Keys, Alerts: t.Alerts}.Directories,
 		logins.Runner{Env: env, Dial: peer.DialFunc(h.Dial), Keys: h.Keys, Alerts: t.Alerts, Audit: h.Audit}.Sessions,
 		t.Senders.Run,

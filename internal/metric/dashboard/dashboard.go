@@ -9,7 +9,6 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -63,7 +62,7 @@ func (p *Panel) Validate() error {
 // Dashboards declares the kind.
 var Dashboards = resource.Declare(resource.Declaration[Dashboard]{
 	Info: resource.Info{
-		Name: "dashboard", Plural: "dashboards", Class: "dashboard", Write: futago.RoleOperator, Limit: 200, Since: clusterversion.V3,
+		Name: "dashboard", Plural: "dashboards", Class: "dashboard", Write: futago.RoleOperator, Limit: 200,
 		Doc:     "A dashboard is a saved set of graphs and tables in the console.",
 		Example: "name: capacity\npanels:\n  - {title: Fullest disks, metric: disk_used_percent, top: 5}\n  - {title: Mean CPU, query: avg(cpu_used_percent)}",
 	},

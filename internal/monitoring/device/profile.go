@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -101,7 +100,7 @@ func (p *Profile) Covers() (tables []string) {
 // Profiles declares a site's own profiles.
 var Profiles = resource.Declare(resource.Declaration[Profile]{
 	Info: resource.Info{
-		Name: "profile", Plural: "profiles", Class: "device profile", Write: futago.RoleOperator, Limit: 500, Since: clusterversion.V3,
+		Name: "profile", Plural: "profiles", Class: "device profile", Write: futago.RoleOperator, Limit: 500,
 		Doc: "A device profile says which SNMP variables hold a device's CPU, memory, sensors and inventory. It replaces a shipped profile of the same name.",
 		Example: `name: acme
 sensors:

@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
@@ -127,7 +126,7 @@ type Discovery struct {
 // Discoveries declares the kind. It sends credentials to any address, so no custom role has it.
 var Discoveries = resource.Declare(resource.Declaration[Discovery]{
 	Info: resource.Info{
-		Name: "discovery", Plural: "discoveries", Class: "discovery", Write: futago.RoleOperator, Limit: 50, Since: clusterversion.V3,
+		Name: "discovery", Plural: "discoveries", Class: "discovery", Write: futago.RoleOperator, Limit: 50,
 		Doc:     "A discovery scans ranges at an interval, and reports new hosts. It changes no configuration.",
 		Example: "name: campus\nevery: 24h\nranges: [192.0.2.0/24]",
 	},

@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -88,7 +87,6 @@ func nameOf(id uint64) string { return fmt.Sprintf("%012d", id) }
 
 // Put adds the scan to a batch, with the hosts of its latest sweep. It ends a scan that has no address left.
 func (s *Scan) Put(b *record.Batch, now time.Time, hosts ...sweep.FoundHost) error {
-	b.Require(clusterversion.V3)
 	if len(hosts) > 0 {
 		if err := Findings.Put(b, fmt.Sprintf("%s/%06d", nameOf(s.ID), s.Found), hosts); err != nil {
 			return err

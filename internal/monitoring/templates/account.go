@@ -43,7 +43,7 @@ func (p *planner) planAccounts() error {
 
 // giveAccount stores an account as the first credential of one node or scope.
 func (p *planner) giveAccount(u Use, driver string, account monitoring.Login) {
-	name, _ := freeName(driver, p.suffixOn(u.ID), false, func(name string) bool {
+	name := freeName(driver, p.suffixOn(u.ID), false, func(name string) bool {
 		return p.Credentials[name] != nil && !p.isOwnAccount(name, u.ID, driver)
 	})
 	p.Accounts = append(p.Accounts, p.credential(name, driver, account))

@@ -23,7 +23,7 @@ import (
 func (f *Files) SetTemplates(own []Template, stored Site) {
 	before := f.Stored.all
 	f.Available, f.followed = nil, map[string]bool{}
-	for _, next := range (Library{Own: own, Recorded: Recorded(before)}).Available(stored.Monitors) {
+	for _, next := range (Library{Own: own}).Available(stored.Monitors) {
 		old := Lookup(before, next.Name)
 		replacesPruned := f.Prune && old.Exists() && !old.Shipped
 		if !next.Shipped || replacesPruned {

@@ -27,9 +27,6 @@ func Displace(all []Available, s *Site, written []monitoring.Monitor) (Writes, e
 
 // displace is [Displace], except that a written monitor keeps its origin if followsTarget accepts it and the stored one.
 func displace(all []Available, s *Site, written []monitoring.Monitor, followsTarget func(next, stored *monitoring.Monitor) bool) (w Writes, _ error) {
-	if !Recorded(all) {
-		return w, nil
-	}
 	s.Monitors, s.Dependencies = slices.Clone(s.Monitors), slices.Clone(s.Dependencies)
 	place, taken, continued := map[string]int{}, map[string]bool{}, map[string]monitoring.Monitor{}
 	for i := range s.Monitors {
@@ -133,7 +130,7 @@ func (w *Writes) rename(s *Site, m monitoring.Monitor, taken map[string]bool) er
 		return inputfact.MemberHasSecrets.Error(futago.CodeConflict, m.Name, m.On, from.Template)
 	}
 	from.Former = m.Name
-	from.Name, _ = freeName(from.Member, Removed(from.Template).Named(from.Use).suffixOn(m.On), false, func(name string) bool { return taken[name] })
+	from.Name = freeName(from.Member, Removed(from.Template).Named(from.Use).suffixOn(m.On), false, func(name string) bool { return taken[name] })
 	m.Name, m.From = from.Name, &from
 	taken[m.Name] = true
 	s.Monitors, w.Monitors = append(s.Monitors, m), append(w.Monitors, m)

@@ -204,7 +204,7 @@ func (p *planner) rewrite(i int, m *monitoring.Monitor, values map[string]string
 	member := m.Name
 	stored := p.installed[m.On][member]
 	if stored == nil {
-		m.Name, err = p.nameFor(member, m.On)
+		m.Name = p.nameFor(member, m.On)
 	} else {
 		err = p.keepEdits(p.unedited(stored, values), stored, m)
 	}
@@ -312,7 +312,7 @@ func (p *planner) addDependency(on futago.FacilityID, names map[string]string) {
 	if d.Alerts == nil || exists {
 		return
 	}
-	d.Name, _ = freeName(p.Name, p.suffixOn(on), on == p.shared() && p.use == "", func(name string) bool {
+	d.Name = freeName(p.Name, p.suffixOn(on), on == p.shared() && p.use == "", func(name string) bool {
 		return slices.ContainsFunc(p.Site.Dependencies, func(d alert.Dependency) bool { return d.Name == name })
 	})
 	d.From = p.originOf("", d.Name)

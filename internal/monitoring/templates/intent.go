@@ -30,7 +30,7 @@ type TemplateIntent struct {
 }
 
 // Request returns the intent for a planner. recordsUses says that the monitors can hold the nodes' values.
-func (in *TemplateIntent) Request(recordsUses bool) Request {
+func (in *TemplateIntent) Request() Request {
 	r := Request{Names: in.Names, Values: map[string]string{}, Replace: in.Replace, Action: in.Action, Unset: in.Unset}
 	r.Create, r.DisplayName, r.HTTP = in.Create, in.DisplayName, in.HTTP
 	r.Account, r.Offered, r.Use = in.Account, in.Offered, in.Use
@@ -39,9 +39,6 @@ func (in *TemplateIntent) Request(recordsUses bool) Request {
 	}
 	if r.Action == "" {
 		r.Action = Set
-	}
-	if r.Action == Set && len(r.Unset) == 0 && !recordsUses {
-		r.Action = ""
 	}
 	return r
 }

@@ -25,14 +25,14 @@ type Available struct {
 	Update   string               `json:"update,omitempty" doc:"The version that an update would give its monitors. It is missing if they have it."`
 	Versions map[string]*Template `json:"versions,omitempty" doc:"Other definitions, by version: those that its monitors come from, and that of update."`
 	Account  string               `json:"account,omitempty" doc:"The driver of the account that its checks take from the node's credentials. That for redis is optional."`
-	Recorded bool                 `json:"recorded,omitempty" doc:"Monitors record their template in from. Otherwise it is inferred from their names."`
+	Recorded bool                 `json:"recorded,omitempty" doc:"Always true: monitors record their template in from."`
 
 	// use is the name of the uses that it plans. See [Available.Named].
 	use string
 }
 
 func available(t Template, version string, shipped bool) Available {
-	a := Available{Template: t, Shipped: shipped, Version: version, Account: t.account(), Defaults: map[string]string{}}
+	a := Available{Template: t, Shipped: shipped, Recorded: true, Version: version, Account: t.account(), Defaults: map[string]string{}}
 	for _, p := range t.Parameters {
 		a.Defaults[p.Name] = t.Default(p)
 	}
@@ -54,20 +54,10 @@ type Library struct {
 	Own []Template
 	// Earlier has their replaced definitions that monitors come from, by [EarlierName].
 	Earlier map[string]*Template
-	// Recorded says that monitors and dependencies record their origins.
-	Recorded bool
-	// BelowV8 says that the cluster cannot store the fields of the shipped templates after version 2.
-	BelowV8 bool
 }
 
 // All returns a site's templates and the newest shipped ones that they do not replace, by name.
-func All(own []Template) []Available {
-	all := Library{Own: own, Recorded: true}.Available(nil)
-	for i := range all {
-		all[i].Recorded = false
-	}
-	return all
-}
+func All(own []Template) []Available { return Library{Own: own}.Available(nil) }
 
 // Available returns the templates of a site with these monitors, by name.
 func (l Library) Available(monitors []monitoring.Monitor) []Available {
@@ -77,15 +67,7 @@ func (l Library) Available(monitors []monitoring.Monitor) []Available {
 func (l Library) available(histories map[string]history, monitors []monitoring.Monitor) []Available {
 	inUse, byName := versionsInUse(monitors), map[string]Available{}
 	for name, h := range histories {
-		h = l.storable(h)
-		if len(h) == 0 {
-			continue
-		}
-		if l.Recorded {
-			byName[name] = h.installed(inUse[name])
-		} else if h[0].Version == firstVersion { // nothing could record another one
-			byName[name] = h[0]
-		}
+		byName[name] = h.installed(inUse[name])
 	}
 	for _, t := range l.Own {
 		byName[t.Name] = available(t, t.hash(), false)
@@ -93,8 +75,7 @@ func (l Library) available(histories map[string]history, monitors []monitoring.M
 	all := slices.SortedFunc(maps.Values(byName), func(a, b Available) int { return strings.Compare(a.Name, b.Name) })
 	for i := range all {
 		a := &all[i]
-		a.Recorded = l.Recorded
-		l.addVersions(a, l.storable(histories[a.Name]), inUse[a.Name])
+		l.addVersions(a, histories[a.Name], inUse[a.Name])
 		for _, version := range a.exportedVersions(monitors) {
 			if base := l.Earlier[EarlierName(a.Name, version)]; base != nil {
 				a.addVersion(version, base)
@@ -102,14 +83,6 @@ func (l Library) available(histories map[string]history, monitors []monitoring.M
 		}
 	}
 	return all
-}
-
-// storable returns the versions whose monitors the cluster can store.
-func (l Library) storable(h history) history {
-	if first := h.index("3"); l.BelowV8 && first >= 0 {
-		return h[:first]
-	}
-	return h
 }
 
 // versionsInUse returns the versions that monitors come from, by template.
@@ -149,7 +122,7 @@ func (l Library) addVersions(a *Available, h history, inUse []string) {
 			a.Update = a.Version
 		}
 	}
-	if !a.Shipped || !l.Recorded {
+	if !a.Shipped {
 		return
 	}
 	newest := &h[len(h)-1]
@@ -200,7 +173,6 @@ func (a *Available) Updated(monitors []monitoring.Monitor) *Available {
 		return a
 	}
 	next := available(*a.Versions[a.Update], a.Update, a.Shipped)
-	next.Recorded = a.Recorded
 	return a.Becomes(next, monitors)
 }
 

@@ -27,7 +27,7 @@ func TestEveryVersionUpdatesToTheNewest(t *testing.T) {
 		for _, old := range h {
 			s := newSite(t)
 			s.plan(&old, Request{Names: []string{"osaka"}})
-			installed := Lookup(Library{Recorded: true}.Available(s.Monitors), name)
+			installed := Lookup(Library{}.Available(s.Monitors), name)
 			plan, err := installed.Updated(s.Monitors).Follow(s.Site)
 			after := newest.monitorsIn(plan.monitorsAfter(s.Monitors))["osaka"]
 			if err != nil || len(plan.Warnings) > 0 || len(after) != len(newest.Monitors) {
@@ -54,9 +54,9 @@ func TestNewerShippedVersionWaitsForAnUpdate(t *testing.T) {
 	}
 	s := newSite(t)
 	installed := func(l Library) *Available { return &l.available(map[string]history{"t": h}, s.Monitors)[0] }
-	recorded := Library{Recorded: true}
-	if installed(recorded).Version != "2" || installed(Library{}).Version != "1" {
-		t.Error("a new site gets the newest version, and a cluster that cannot record it the first")
+	recorded := Library{}
+	if installed(recorded).Version != "2" {
+		t.Error("a new site gets the newest version")
 	}
 
 	s.plan(&h[0], Request{Names: []string{"a"}, Action: Set, Values: map[string]string{"port": "9"}})
@@ -84,23 +84,14 @@ func TestOriginsOfEarlierMonitors(t *testing.T) {
 	ssh := find(t, "ssh").Template
 	twin := ssh
 	twin.Name = "our-ssh"
-	all, s := Library{Own: []Template{twin}}.Available(nil), newSite(t)
+	s := newSite(t)
 	shared, _ := ssh.Render("our-ssh", nil)
 	onScope, _ := ssh.Render("osaka", nil)
 	onScope[0].Name = "ssh-port-osaka"
 	byHand := monitoring.Monitor{Name: "switch-ping", On: "both", Check: monitoring.Check{Ping: &monitoring.Ping{}}}
 	s.Monitors = slices.Concat(shared, onScope, []monitoring.Monitor{byHand})
-	got := s.WithOrigins(all).Monitors
+	got := s.InferOrigins([]Template{twin}).Monitors
 	if got[0].From.Owner() != "our-ssh" || got[1].From.Owner() != "" || len(got[1].From.Candidates) != 2 || got[2].From != nil {
 		t.Errorf("got %+v, %+v and %+v; want the scope's template, two candidates and no origin", got[0].From, got[1].From, got[2].From)
-	}
-}
-
-func TestVersion3WaitsForClusterVersion8(t *testing.T) {
-	for belowV8, want := range map[bool]string{true: "2", false: "3"} {
-		a := Lookup(Library{Recorded: true, BelowV8: belowV8}.Available(nil), "linux-host")
-		if a.Version != want || a.Update != "" {
-			t.Errorf("got version %s and the update %q, want %s", a.Version, a.Update, want)
-		}
 	}
 }

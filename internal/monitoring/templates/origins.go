@@ -83,16 +83,16 @@ func nameOn(name string, on futago.FacilityID) string {
 }
 
 // freeName returns the first name that is not taken: the plain one if it may be used, the one with
-// the target, or that with a number. numbered reports the last case.
-func freeName(plain string, on futago.FacilityID, mayBePlain bool, taken func(string) bool) (name string, numbered bool) {
+// the target, or that with a number.
+func freeName(plain string, on futago.FacilityID, mayBePlain bool, taken func(string) bool) string {
 	if mayBePlain && !taken(plain) {
-		return plain, false
+		return plain
 	}
-	name = nameOn(plain, on)
+	name := nameOn(plain, on)
 	for n := 2; taken(name); n++ {
-		name, numbered = nameOn(plain, on+futago.FacilityID("-"+strconv.Itoa(n))), true
+		name = nameOn(plain, on+futago.FacilityID("-"+strconv.Itoa(n)))
 	}
-	return name, numbered
+	return name
 }
 
 // Print returns the template's monitors for a node or scope, for a user to edit and store. They
@@ -121,12 +121,10 @@ func (a *Available) Print(s Site, on futago.FacilityID, values map[string]string
 		if have[member] != nil {
 			m.Name = have[member].Name
 		} else {
-			m.Name, _ = freeName(member, a.suffixOn(on), allPlain && a.use == "", func(name string) bool { return taken[name] })
+			m.Name = freeName(member, a.suffixOn(on), allPlain && a.use == "", func(name string) bool { return taken[name] })
 		}
 		taken[m.Name] = true
-		if a.Recorded {
-			m.From = a.originOf(member, m.Name)
-		}
+		m.From = a.originOf(member, m.Name)
 	}
 	return list, nil
 }

@@ -94,7 +94,6 @@ func NamesAgentTemplate(all []Available, nodes []futago.Node) bool {
 // Complete turns the templates of an edit's nodes into their stored form, and gives the other nodes
 // back the variables that their templates need. s is the site before the edit.
 func Complete(e *node.Edit, all []Available, s Site) (Writes, error) {
-	s = s.WithOrigins(all)
 	c := completion{
 		edit: e, all: all, site: s, before: NewSurvey(all, s),
 		wishes: map[futago.FacilityID]futago.NodeTemplates{}, keeping: nodeSet{},

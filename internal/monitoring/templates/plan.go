@@ -40,8 +40,6 @@ type Site struct {
 
 	// createdScopes are the scopes that are known to be their templates', whatever their members are.
 	createdScopes nodeSet
-	// inferred says that the cluster records no origins, and that those above come from names.
-	inferred bool
 }
 
 func (s *Site) inUse(t resource.Target) bool { return s.InUse != nil && s.InUse(t) }

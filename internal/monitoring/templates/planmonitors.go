@@ -49,9 +49,7 @@ func (p *planner) writeMonitors(on futago.FacilityID, values map[string]string) 
 	names := map[string]string{}
 	for _, m := range list {
 		member := m.Name
-		if m.Name, err = p.nameFor(member, on); err != nil {
-			return nil, err
-		}
+		m.Name = p.nameFor(member, on)
 		m.From = p.originOf(member, m.Name)
 		old := p.current(member, on)
 		if old != nil {
@@ -133,16 +131,11 @@ func keepExceptions(m, old *monitoring.Monitor) {
 }
 
 // nameFor keeps the plain names for the shared scope.
-func (p *planner) nameFor(plain string, on futago.FacilityID) (string, error) {
+func (p *planner) nameFor(plain string, on futago.FacilityID) string {
 	if old := p.current(plain, on); old != nil {
-		return old.Name, nil
+		return old.Name
 	}
-	name, numbered := freeName(plain, p.suffixOn(on), on == p.shared() && p.use == "", func(name string) bool {
+	return freeName(plain, p.suffixOn(on), on == p.shared() && p.use == "", func(name string) bool {
 		return p.stored[name] != nil || slices.ContainsFunc(p.Plan.Monitors, func(m monitoring.Monitor) bool { return m.Name == name })
 	})
-	other := p.stored[nameOn(plain, on)]
-	if numbered && p.inferred && other != nil { // it would not be found again
-		return "", errTaken(other.Name, other.On)
-	}
-	return name, nil
 }

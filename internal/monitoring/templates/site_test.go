@@ -26,7 +26,7 @@ func TestSiteMonitor(t *testing.T) {
 		monitoring.Monitor{Name: "web-page-b", On: "b", Check: monitoring.Check{Ping: &monitoring.Ping{}}},
 		monitoring.Monitor{Name: "web-page-c", On: "d", Check: monitoring.Check{HTTP: &monitoring.HTTP{}}})
 	for node, want := range map[futago.FacilityID]string{"a": "web-page-a", "b": "web-page", "c": "web-page", "d": "", "gone": ""} {
-		got := NewSurvey(Library{Recorded: true}.Available(s.Monitors), s.Site).SiteMonitor(node)
+		got := NewSurvey(Library{}.Available(s.Monitors), s.Site).SiteMonitor(node)
 		if got != want {
 			t.Errorf("node %s has %q, want %q", node, got, want)
 		}

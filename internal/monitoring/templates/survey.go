@@ -22,7 +22,6 @@ type Survey struct {
 
 // NewSurvey finds the templates' monitors in a site.
 func NewSurvey(all []Available, s Site) Survey {
-	s = s.WithOrigins(all)
 	survey := Survey{all: all}
 	for i := range all {
 		named := all[i].namedUses(s.Monitors)

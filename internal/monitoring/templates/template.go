@@ -10,7 +10,6 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/lazy"
 )
@@ -52,7 +51,7 @@ type Parameter struct {
 // Templates declares a site's own templates.
 var Templates = resource.Declare(resource.Declaration[Template]{
 	Info: resource.Info{
-		Name: "template", Plural: "templates", Class: "monitor template", Write: futago.RoleOperator, Limit: 200, Since: clusterversion.V3,
+		Name: "template", Plural: "templates", Class: "monitor template", Write: futago.RoleOperator, Limit: 200,
 		Doc: "A template is a set of monitors with parameters, for futago monitor add. It replaces a shipped template of the same name.",
 		Example: `name: memcached
 parameters:

@@ -190,7 +190,7 @@ func TestPlan_KeepsWhatTheSiteHas(t *testing.T) {
 	}
 	s.Monitors, _ = template.Render("osaka", nil)
 	s.Monitors[1].Overrides = []monitoring.Override{{Key: "Gi1", Disabled: true}}
-	s.Site = s.WithOrigins(All(nil))
+	s.Site = s.InferOrigins(nil)
 	if got := s.add("snmp-switch", Request{Names: []string{"a"}}); !strings.Contains(got, "switch-ping-snmp-switch@snmp-switch") {
 		t.Errorf("the plain names belong to osaka: %s", got)
 	}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 const (
@@ -55,17 +54,6 @@ func invalidTrait(trait string) bool {
 		return value == "" || len(value) > maxProgram
 	}
 	return !slices.Contains(strings.Fields(plainTraits), trait)
-}
-
-// MinVersion keeps the traits that only an agent finds from a leader that would refuse each edit of the template.
-func (t Template) MinVersion() clusterversion.Version {
-	for _, text := range t.Discover {
-		alternatives, _ := condition(text)
-		if len(alternatives) > 1 || alternatives[0] == ContainersTrait || strings.HasPrefix(alternatives[0], ProgramTrait) {
-			return clusterversion.V7
-		}
-	}
-	return clusterversion.V1
 }
 
 // Suits reports whether discovery proposes the template for a host with these traits.

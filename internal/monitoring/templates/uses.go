@@ -29,7 +29,6 @@ func UsesOf(all []Available, s Site, id futago.FacilityID) ([]AppliedTemplate, e
 	if !found {
 		return nil, futago.Errorf(futago.CodeNotFound, "there is no node %q", id)
 	}
-	s = s.WithOrigins(all)
 	places := append(slices.Clone(s.Index.ScopesOf(id)), id, futago.ScopeAll)
 	s.Monitors = slices.DeleteFunc(slices.Clone(s.Monitors), func(m monitoring.Monitor) bool { return !slices.Contains(places, m.On) })
 	all = WithRemoved(all, s.Monitors)

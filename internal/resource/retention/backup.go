@@ -10,7 +10,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/tzdata/zone"
 )
@@ -38,7 +37,7 @@ type BackupSchedule struct {
 // BackupSchedules is the declared kind. A backup contains everything, so only admins may place one.
 var BackupSchedules = resource.Declare(resource.Declaration[BackupSchedule]{
 	Info: resource.Info{
-		Name: "backup-schedule", Plural: "backup-schedules", Class: "backup schedule", Write: futago.RoleAdmin, Limit: 8, Since: clusterversion.V3,
+		Name: "backup-schedule", Plural: "backup-schedules", Class: "backup schedule", Write: futago.RoleAdmin, Limit: 8,
 		Doc:     "A backup schedule has the leader write backups into a directory of its host, and delete the oldest.",
 		Example: "name: nightly\ndirectory: /mnt/backup\npassphrase: at least twelve characters\nat: \"02:30\"\ntime_zone: Asia/Tokyo\nkeep: 14",
 	},

@@ -140,11 +140,8 @@ func (t *templatePlan) setOrigins(s section, objects []object) (err error) {
 		target := resource.Target{Class: s.info.Class, Name: objects[i].name}
 		settled := t.origins[target]
 		objects[i].doc, err = s.edit(objects[i].doc, func(v reflect.Value) {
-			from := v.FieldByName("From")
-			if !templates.Recorded(t.Available) {
-				from.SetZero()
-			} else if settled != nil && !t.superseded[target] {
-				from.Set(reflect.ValueOf(settled))
+			if settled != nil && !t.superseded[target] {
+				v.FieldByName("From").Set(reflect.ValueOf(settled))
 			}
 		})
 	}

@@ -19,7 +19,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/resource/yamljson"
 )
@@ -72,7 +71,6 @@ func export(ctx context.Context, c *client.Client, dir string, references *refer
 	if err != nil {
 		return Exported{}, err
 	}
-	omitNewEmptyKinds(dir, files)
 	secrets := references.finish(files, dir)
 	if err := writeFiles(dir, files); err != nil {
 		return Exported{}, err
@@ -130,21 +128,6 @@ func exportFiles(ctx context.Context, c *client.Client, references *referenceWri
 		err = yamljson.Write(files[missingFile], missing)
 	}
 	return files, err
-}
-
-// omitNewEmptyKinds leaves out the empty files of the kinds that 0.5.0 lacks, because an earlier CLI refuses a
-// file name that it does not know. A file that exists is still emptied.
-func omitNewEmptyKinds(dir string, files map[string]*bytes.Buffer) {
-	for _, s := range sections() {
-		content := files[s.file()]
-		if s.info.Since < clusterversion.V6 || content == nil || content.Len() > 0 {
-			continue
-		}
-		_, err := os.Lstat(filepath.Join(dir, s.file()))
-		if errors.Is(err, fs.ErrNotExist) {
-			delete(files, s.file())
-		}
-	}
 }
 
 func writeFiles(dir string, files map[string]*bytes.Buffer) error {

@@ -309,7 +309,7 @@ func (p *Plan) addSection(ctx context.Context, c comparison) error {
 // foreseen returns the assumptions that tell the manager what else the plan does for the objects of a section.
 func (p *Plan) foreseen(s section) []resource.Target {
 	t := &p.templates
-	if s.kind == monitoring.Monitors && templates.Recorded(t.Available) && len(t.Index.Nodes(futago.ScopeAll)) > 0 {
+	if s.kind == monitoring.Monitors && len(t.Index.Nodes(futago.ScopeAll)) > 0 {
 		return []resource.Target{templates.Planned}
 	}
 	if s.kind == kinds.Groups {

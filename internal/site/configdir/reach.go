@@ -32,9 +32,6 @@ type ownerWrite struct {
 // scopeWarnings names the site's scopes that nodes stay out of, and the stored objects that joining nodes come under.
 // x has the scopes that are stored at present.
 func (p *Plan) scopeWarnings(ctx context.Context, x *node.Index, w *ownerWrite) ([]string, error) {
-	if !templates.Recorded(p.templates.Available) {
-		return nil, nil
-	}
 	linksTo := func(scope futago.FacilityID) ([]resource.Link, error) { return p.linksTo(ctx, scope) }
 	extended, err := w.writes.Extensions(func(scope futago.FacilityID) ([]string, error) {
 		return templates.ScopeUsers(x, scope, linksTo, w.ownerOf)

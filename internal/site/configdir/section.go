@@ -98,8 +98,8 @@ func fillDefaults(v reflect.Value) {
 	}
 }
 
-// alertSilence matches the silences that "futago alert silence" creates below cluster version 6,
-// which cannot record that they are temporary.
+// alertSilence matches the silences that "futago alert silence" created before 0.6.0,
+// which do not record that they are temporary.
 var alertSilence = regexp.MustCompile(`^alert-\d+$`)
 
 // fetch returns the stored objects, with masked secrets. Temporary silences are not configuration.

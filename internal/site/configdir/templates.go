@@ -152,7 +152,6 @@ func (p *Plan) fetchSite(ctx context.Context, needsNodes bool) (s templates.Site
 	if code := futago.CodeOf(err); err != nil && code != futago.CodeForbidden && code != futago.CodeNotFound {
 		return s, err
 	}
-	s = s.WithOrigins(all)
 	t := &p.templates
 	t.Index, t.Stored, t.Available = s.Index, templates.NewSurvey(all, s), all
 	return s, nil

@@ -4,15 +4,12 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/yamljson"
-	"github.com/futago/futago/internal/site/kinds"
 )
 
 // exportNamed exports a channel and a node with each name to dir, and returns the variable of each object.
@@ -68,27 +65,5 @@ func TestAddingAnObjectRenamesNoVariable(t *testing.T) {
 	got := exportNamed(t, t.TempDir(), "ops_chat", "ops-chat")
 	if got["channels/ops-chat"] != plain || got["channels/ops_chat"] == plain {
 		t.Errorf("a new directory has %v", got)
-	}
-}
-
-func TestNewKindWithoutObjectsHasNoFile(t *testing.T) {
-	dir := t.TempDir()
-	pairs := section{kinds.Pairs, kinds.Pairs.Describe()}.file()
-	written := func() bool {
-		files := map[string]*bytes.Buffer{pairs: {}, "monitors.yaml": {}}
-		omitNewEmptyKinds(dir, files)
-		if files["monitors.yaml"] == nil {
-			t.Error("the empty file of an older kind is left out")
-		}
-		return files[pairs] != nil
-	}
-	if written() {
-		t.Errorf("%s is created", pairs)
-	}
-	if err := os.WriteFile(filepath.Join(dir, pairs), []byte("name: removed"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if !written() {
-		t.Errorf("%s keeps a pair that was removed", pairs)
 	}
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/tzdata/zone"
 	"github.com/futago/futago/internal/text/lazy"
@@ -115,7 +114,7 @@ func (d *Display) references() []resource.Ref {
 // Displays declares the kind.
 var Displays = resource.Declare(resource.Declaration[Display]{
 	Info: resource.Info{
-		Name: "display", Plural: "displays", Class: "display", Write: futago.RoleOperator, Limit: 50, Since: clusterversion.V4,
+		Name: "display", Plural: "displays", Class: "display", Write: futago.RoleOperator, Limit: 50,
 		Doc:     "A display is a wall or a status page that opens by its link, without a sign-in.",
 		Example: "name: shop\ntitle: Example Shop\nservices:\n  - {name: Web shop, on: SHOP, monitor: storefront}",
 	},

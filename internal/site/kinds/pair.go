@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
@@ -17,7 +16,7 @@ import (
 // Pairs declares the pairs of nodes that run failover groups. Groups run as root there, so only admins define them.
 var Pairs = resource.Declare(resource.Declaration[groupdef.Pair]{
 	Info: resource.Info{
-		Name: "pair", Plural: "pairs", Class: groupdef.PairClass, Write: futago.RoleAdmin, Limit: limits.Pairs, Since: clusterversion.V6,
+		Name: "pair", Plural: "pairs", Class: groupdef.PairClass, Write: futago.RoleAdmin, Limit: limits.Pairs,
 		Doc:     "Two Linux nodes that run failover groups, with the managers as their tie-breaker. Each must opt in with futago groups enable.",
 		Example: "name: files\nnodes: [fs1, fs2]",
 	},

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -46,16 +45,16 @@ func (o *oneObject) Scan(_ context.Context, class string, _ record.Range) ([]rec
 	return nil, nil
 }
 
-func (o *oneObject) catalog(v clusterversion.Version) resource.Catalog {
+func (o *oneObject) catalog() resource.Catalog {
 	return resource.Catalog{
-		Kinds: kinds.All, Reader: o, Keys: testKeys{}, Version: v,
+		Kinds: kinds.All, Reader: o, Keys: testKeys{},
 		Facility: func(context.Context, futago.FacilityID) (bool, error) { return true, nil },
 		Contains: func(scope, node string) bool { return scope == "WEB" && node == "web1" },
 	}
 }
 
-func (o *oneObject) set(t *testing.T, v clusterversion.Version, k resource.Kind, doc string) (shown string, _ error) {
-	b, out, err := o.catalog(v).Plan(t.Context(), k, resource.Change{Set: []json.RawMessage{[]byte(doc)}})
+func (o *oneObject) set(t *testing.T, k resource.Kind, doc string) (shown string, _ error) {
+	b, out, err := o.catalog().Plan(t.Context(), k, resource.Change{Set: []json.RawMessage{[]byte(doc)}})
 	if err != nil {
 		return "", err
 	}
@@ -110,19 +109,19 @@ func TestSecretsStayWithTheirTarget(t *testing.T) {
 		},
 	} {
 		k, db := kinds.At("/api/v1/"+c.kind), &oneObject{}
-		shown, err := db.set(t, clusterversion.V3, k, c.doc)
+		shown, err := db.set(t, k, c.doc)
 		stored := db.Doc
 		if err != nil || strings.Contains(shown+string(stored.Value), "hunter2") {
 			t.Fatalf("%s is shown as %s, and stored as %s: %v", c.doc, shown, stored.Value, err)
 		}
-		if _, err := db.set(t, clusterversion.V3, k, shown); err != nil || string(db.Value) != string(stored.Value) {
+		if _, err := db.set(t, k, shown); err != nil || string(db.Value) != string(stored.Value) {
 			t.Errorf("%s changes when it is sent back: %s, %v", c.doc, db.Value, err)
 		}
 		for edits, kept := range map[string]bool{c.kept: true, c.refused: false} {
 			for edit := range strings.FieldsSeq(edits) {
 				before, after, _ := strings.Cut(edit, ">")
 				db.Doc = stored
-				_, err := db.set(t, clusterversion.V3, k, strings.Replace(shown, before, after, 1))
+				_, err := db.set(t, k, strings.Replace(shown, before, after, 1))
 				if !strings.Contains(shown, before) || kept != (err == nil) || !kept && !strings.Contains(err.Error(), "send the secret itself") {
 					t.Errorf("%s with %s: %v", shown, edit, err)
 				}
@@ -131,25 +130,19 @@ func TestSecretsStayWithTheirTarget(t *testing.T) {
 	}
 }
 
-func TestEmbeddedCredentialsFollowTheClusterVersion(t *testing.T) {
+func TestStoredCredentialsAreSealedOnce(t *testing.T) {
 	const doc = `{"name":"m","on":"WEB","http":{"url":"http://a/?token=hunter2","headers":{"X-Api-Key":"hunter2"}}}`
-	k, db := kinds.At("/api/v1/monitors"), &oneObject{}
-	shown, err := db.set(t, clusterversion.V2, k, doc)
-	if err != nil || string(db.Value) != doc || shown != strings.ReplaceAll(doc, "hunter2", futago.Masked) {
-		t.Fatalf("an older leader must read what is stored: %s is shown as %s, %v", db.Value, shown, err)
-	}
-	if _, err := db.set(t, clusterversion.V2, k, shown); err != nil || string(db.Value) != doc {
-		t.Errorf("sent back: %s, %v", db.Value, err)
-	}
-	sealed, err := db.catalog(clusterversion.V3).SealStored(t.Context(), k)
+	k := kinds.At("/api/v1/monitors")
+	db := &oneObject{Doc: record.Doc{Class: k.Describe().Class, Name: "m", Value: []byte(doc)}}
+	sealed, err := db.catalog().SealStored(t.Context(), k)
 	if err != nil || len(sealed) != 1 || strings.Contains(string(sealed[0].Value), "hunter2") {
 		t.Fatalf("sealed: %s, %v", sealed, err)
 	}
 	db.Doc = sealed[0]
-	if again, err := db.catalog(clusterversion.V3).SealStored(t.Context(), k); err != nil || again != nil {
+	if again, err := db.catalog().SealStored(t.Context(), k); err != nil || again != nil {
 		t.Errorf("sealed twice: %s, %v", again, err)
 	}
-	if _, err := db.set(t, clusterversion.V3, k, strings.Replace(string(db.Value), "//a/", "//b/", 1)); err == nil {
+	if _, err := db.set(t, k, strings.Replace(string(db.Value), "//a/", "//b/", 1)); err == nil {
 		t.Error("sealed text was accepted for another server")
 	}
 }

@@ -20,7 +20,6 @@ import (
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/destination"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/record/recordtest"
 	"github.com/futago/futago/internal/resource"
@@ -195,8 +194,7 @@ func playProvider(t *testing.T, r reply) (outcome string) {
 	audited := false
 	reviewer := sso.Reviewer{Ended: func(string, string) { audited = true }, Service: sso.Service{
 		Records: log, Keys: clearKeys{}, Now: func() time.Time { return now }, Warn: func(cause string) { t.Log(cause) },
-		Version: func() clusterversion.Version { return clusterversion.V7 },
-		Write:   func(ctx context.Context, fill func(*record.Batch) error) error { return sso.Write(ctx, log, fill) },
+		Write: func(ctx context.Context, fill func(*record.Batch) error) error { return sso.Write(ctx, log, fill) },
 	}}
 	must(reviewer.Write(t.Context(), func(b *record.Batch) error {
 		return sso.Providers.Records().Put(b, "sso", sso.Provider{

@@ -32,6 +32,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
@@ -150,7 +151,12 @@ func upgraded(test func(*Sim)) func(*Sim) {
 	return func(s *Sim) {
 		documents, err := catalog.Initial(initialFree)
 		s.Must(errors.Join(err, migrate.MarkDone(&documents)))
-		s.Must(s.Propose(command.Of(entry.WriteRecords(documents))))
+		s.Await("the first documents", func() error { // unlike a manager's, the simulation's tasks have already started
+			at, err := record.Begin(s.Context(), s.Records(), documents.Sequence)
+			s.Must(err)
+			documents.Step = at.Step
+			return s.Propose(command.Of(entry.WriteRecords(documents)))
+		})
 		s.RaiseVersion()
 		test(s)
 	}

@@ -89,7 +89,7 @@ func (c *monitorTemplateCmd) Run(e *cli.Env) error {
 		return err
 	}
 	site := templates.Site{Index: node.Of(futago.Repository{}), Monitors: stored}
-	list, err := template.Named(c.Name).Print(site.WithOrigins(all), cmp.Or(c.On, futago.FacilityID(c.Template)), values)
+	list, err := template.Named(c.Name).Print(site, cmp.Or(c.On, futago.FacilityID(c.Template)), values)
 	if err != nil {
 		return err
 	}
@@ -100,7 +100,7 @@ func (c *monitorTemplateCmd) Run(e *cli.Env) error {
 func templatesAndMonitors(e *cli.Env) (all []templates.Available, stored []monitoring.Monitor, _ error) {
 	cl, err := e.Client()
 	if err != nil {
-		return templates.Library{Recorded: true}.Available(nil), nil, err
+		return templates.All(nil), nil, err
 	}
 	defer cl.Close()
 	ctx, cancel := context.WithTimeout(e.Ctx, 5*time.Second)
@@ -109,8 +109,8 @@ func templatesAndMonitors(e *cli.Env) (all []templates.Available, stored []monit
 	if cl.Get(ctx, templates.AvailablePath, nil, &all) == nil {
 		return all, stored, err
 	}
-	// A role may not read that list.
-	library := templates.Library{Recorded: err != nil || slices.ContainsFunc(stored, func(m monitoring.Monitor) bool { return m.From != nil })}
+	// A role may not read the list.
+	var library templates.Library
 	_ = cl.Get(ctx, templates.Templates.Path(), nil, &library.Own)
 	return library.Available(stored), stored, err
 }

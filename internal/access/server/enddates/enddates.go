@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"
@@ -52,7 +51,7 @@ var dated = []kind{
 	{"token-expiry", (*review).tokens, alertfact.EndDateMoved, alertfact.EndDateUnused},
 }
 
-// upcoming has one document: what the status says about the next ends. It is written from cluster version 5.
+// upcoming has one document: what the status says about the next ends.
 const (
 	upcoming     record.Class[[]*futago.Fact] = "next end dates"
 	upcomingName string                       = "all"
@@ -156,7 +155,7 @@ func (v *review) storeNext(ctx context.Context, near []ending) error {
 		next = append(next, e.says)
 	}
 	stored, err := Next(ctx, v.replica.Records())
-	if err != nil || reflect.DeepEqual(next, stored) || v.replica.Machine.Version() < clusterversion.V5 {
+	if err != nil || reflect.DeepEqual(next, stored) {
 		return err
 	}
 	return upcoming.Put(&v.batch, upcomingName, next)

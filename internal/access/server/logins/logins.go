@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/host/peer"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/task"
@@ -127,8 +126,7 @@ func (r Runner) Sessions(ctx context.Context) {
 		log := r.Env.RecordLog(replica)
 		reviewer := sso.Reviewer{Service: sso.Service{
 			Records: log, Keys: r.Keys, Now: r.Env.Now,
-			Version: func() clusterversion.Version { return replica.Machine.Version() },
-			Write:   func(ctx context.Context, fill func(*record.Batch) error) error { return sso.Write(ctx, log, fill) },
+			Write: func(ctx context.Context, fill func(*record.Batch) error) error { return sso.Write(ctx, log, fill) },
 		}}
 		reviewer.Ended = r.auditEnd
 		var test providerTest

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/task"
@@ -21,7 +20,6 @@ type replacedToken struct {
 	At     time.Time       `json:"at"`
 }
 
-// replacedTokens is written from cluster version 5.
 const replacedTokens record.Class[replacedToken] = "replaced token"
 
 const (
@@ -56,7 +54,7 @@ func (t Tokens) Newest(ctx context.Context, configured string) string {
 // Replace implements [notify.TokenStore].
 func (t Tokens) Replace(ctx context.Context, configured, successor string) bool {
 	replica, err := t.Env.Replica()
-	if err != nil || replica.Machine.Version() < clusterversion.V5 {
+	if err != nil {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, tokenCommit)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/store"
 )
 
@@ -40,7 +39,6 @@ func (s *skew) observe(current time.Duration, known bool) time.Duration {
 
 // prepareState gives the state what it needs to order the events of one step.
 func (x *run) prepareState(ctx context.Context) error {
-	x.state.Version = x.replica.Machine.Version()
 	x.state.Skew = x.skew.observe(x.Env.Clock.Skew())
 	x.state.Receipts = func(event uint64) (arrivals eventrule.Arrivals, found bool) {
 		err := x.replica.Store.Heads(ctx, event, 1, func(row *store.EventRow) error {
@@ -116,12 +114,6 @@ func (x *run) recallEvents(ctx context.Context) error {
 	return nil
 }
 
-// provisional returns what the cursor must have of the state's contests.
-func (x *run) provisional() []uint64 {
-	if x.state.Version < clusterversion.V7 {
-		return nil
-	}
-	return x.state.Provisional()
+func (x *run) provisionalChanged() bool {
+	return !slices.Equal(x.state.Provisional(), x.cursor.Provisional)
 }
-
-func (x *run) provisionalChanged() bool { return !slices.Equal(x.provisional(), x.cursor.Provisional) }

@@ -212,7 +212,7 @@ func (x *run) commit(ctx context.Context) error {
 	if x.unreadable != nil {
 		return x.unreadable
 	}
-	x.cursor.Provisional = x.provisional()
+	x.cursor.Provisional = x.state.Provisional()
 	in, err := x.state.Flush()
 	b := record.Batch{Writes: in.Writes}
 	if err := errors.Join(err, classCursor.Put(&b, cursorName, x.cursor)); err != nil {

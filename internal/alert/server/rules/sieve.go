@@ -48,7 +48,7 @@ func NewSieve(env task.Env, replica *task.Replica) *Sieve {
 
 // Apply replaces the bodies that a rule discards with one for each such rule. The copies keep their numbers.
 func (s *Sieve) Apply(ctx context.Context, b *command.TrapBatch) {
-	if len(b.Copies) == 0 || s.replica.Machine.Version() < discard.Since {
+	if len(b.Copies) == 0 {
 		return
 	}
 	var rules []string

@@ -56,11 +56,6 @@ type appender struct {
 	// census is loaded with the first sample of each day.
 	census *census
 	today  int64
-	// sources reports whether the cluster version lets labelled series have a source and their own
-	// node, and lets the log keep released series and losses.
-	sources func() bool
-	// encode writes a batch in the form that the cluster version allows.
-	encode func([]timeseries.Sample) []byte
 	lost   *lostSamples
 	// reported has the sorted series of each source's last set.
 	reported map[string][]uint32
@@ -72,7 +67,7 @@ func newAppender(ctx context.Context, l sampleLog, counter *prometheus.CounterVe
 	s, err := openSequence(ctx, l, classAppended, "samples")
 	return &appender{
 		sequence: s, counter: counter, seeds: [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()}, reported: map[string][]uint32{},
-		sources: func() bool { return true }, encode: timeseries.CompressBatch, lost: &lostSamples{},
+		lost: &lostSamples{},
 	}, err
 }
 
@@ -199,7 +194,7 @@ func (d *draft) resolve(ctx context.Context, key seriesKey) (_ uint32, err error
 func (d *draft) admit(ctx context.Context, f fingerprint, of samples.Identity, key seriesKey) (id uint32, err error) {
 	c, h, forms := d.census, holderOf(&of), []samples.Identity{of}
 	if of.Labelled() && of.Monitor != "" {
-		forms = append(forms, legacyForms(of, key.labels, key.scraped)...)
+		forms = append(forms, sourcelessForms(of, key.labels, key.scraped)...)
 	}
 	for _, form := range forms[1:] {
 		old := d.fingerprint(&form, nil)
@@ -258,11 +253,8 @@ func (d *draft) add(ctx context.Context, key seriesKey, p timeseries.Point) (id 
 func (d *draft) commit(ctx context.Context) error {
 	d.outcomes[stored] += len(d.batch)
 	var with record.Batch
-	if d.sources() {
-		err := errors.Join(d.census.uncounted.save(&with), d.lost.save(&with, d.now))
-		if err != nil {
-			return err
-		}
+	if err := errors.Join(d.census.uncounted.save(&with), d.lost.save(&with, d.now)); err != nil {
+		return err
 	}
 	if d.oldestResult != 0 {
 		if err := report.NoteResults(ctx, d.log.Records, &with, time.UnixMilli(d.oldestResult), d.now); err != nil {
@@ -272,7 +264,7 @@ func (d *draft) commit(ctx context.Context) error {
 	}
 	if len(d.batch) > 0 {
 		d.doc.Batch++
-		d.change.Batch = samples.Batch{Number: d.doc.Batch, Data: d.encode(d.batch)}
+		d.change.Batch = samples.Batch{Number: d.doc.Batch, Data: timeseries.CompressBatch(d.batch)}
 	}
 	if len(d.batch)+len(with.Writes) > 0 {
 		if err := d.write(ctx, d.change, with.Writes...); err != nil {

@@ -133,5 +133,5 @@ func (w *setWriter) findUp(ctx context.Context) (uint32, error) {
 	if s, active := w.census.active[w.fingerprint(&up, nil)]; active {
 		return s.id, nil
 	}
-	return w.log.Find(ctx, up.Metric, legacyForms(up, w.set.Target, true)[0])
+	return w.log.Find(ctx, up.Metric, sourcelessForms(up, w.set.Target, true)[0])
 }

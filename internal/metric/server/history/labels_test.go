@@ -133,15 +133,15 @@ func TestSeriesLendsItsNodeToNoOther(t *testing.T) {
 	}
 }
 
-func TestSeriesContinueInVersion4(t *testing.T) {
+func TestSeriesWithoutSourceContinue(t *testing.T) {
 	for _, pause := range []time.Duration{0, 96 * time.Hour} {
 		r := newRig(t)
 		write := func() {
 			r.Must(r.store("m", "n1", `broker{instance="a",node="rabbit"} 1`+"\n"+`plain{instance="a"} 1`))
 			r.Must(r.store(sender, "", `cap{instance="k",node="w1"} 1`))
 		}
-		r.appender.sources = func() bool { return false }
-		write()
+		r.Must(r.store("", "n1", `broker{exported_node="rabbit",instance="a"} 1`+"\n"+`plain{instance="a"} 1`))
+		r.Must(r.store("", "w1", `cap{instance="k"} 1`))
 		r.expectLabelled("broker or cap", "instance=a,node=rabbit 1; instance=k,node=w1 1")
 		r.Clock = r.Clock.Add(pause)
 		for range 2 {

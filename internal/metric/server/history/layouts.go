@@ -50,7 +50,7 @@ func (w *setWriter) layoutOf(p exposition.Packed) (_ fingerprint, repeatable boo
 	s := w.set
 	at := s.At.UnixMilli()
 	stores := !w.overloaded && at >= w.oldest && at <= w.newest
-	if !stores || !w.withSources || s.Report == nil || s.NodeOf != nil {
+	if !stores || s.Report == nil || s.NodeOf != nil {
 		return fingerprint{}, false
 	}
 	b := strconv.AppendQuote(w.scratch[:0], s.Owner)

@@ -39,7 +39,7 @@ type savedLoss struct {
 	Until time.Time `json:"until"`
 }
 
-// classLost has the document [lostDocument], which is written from cluster version 4 with the samples that lack others.
+// classLost has the document [lostDocument], which is written with the samples that lack others.
 const classLost record.Class[[]savedLoss] = "lost samples"
 
 const lostDocument = "all"

@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/internal/limits/share"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/internal/task"
 )
@@ -173,13 +172,7 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 	}
 	r.lost.resave()
 	a, err := newAppender(ctx, logOf(r.env, replica), r.counter)
-	a.lost, a.sources = &r.lost, func() bool { return replica.Machine.Version() >= clusterversion.V4 }
-	a.encode = func(list []timeseries.Sample) []byte {
-		if replica.Machine.Version() < clusterversion.V7 {
-			return timeseries.EncodeBatch(list)
-		}
-		return timeseries.CompressBatch(list)
-	}
+	a.lost = &r.lost
 	woken := true
 	for alerted, reviewed := (time.Time{}), (time.Time{}); err == nil; {
 		start := time.Now()

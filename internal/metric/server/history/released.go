@@ -21,7 +21,7 @@ type releasedPage struct {
 	Bits   []byte `json:"bits"`
 }
 
-// classReleased is written from cluster version 4, with the series that take the released ones' place.
+// classReleased is written with the series that take the released ones' place.
 const classReleased record.Class[releasedPage] = "released series"
 
 // releasedSeries are those that have recent samples and no longer count against the limit. They

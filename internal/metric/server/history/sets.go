@@ -132,7 +132,7 @@ func (a *appender) appendSets(ctx context.Context, list []monitoring.SeriesSet, 
 		err = d.addPlain(ctx, &plain[i])
 	}
 	for first, size := a.step, 0; err == nil && len(dropped) < len(list); {
-		w := setWriter{draft: d, set: &list[len(dropped)], lost: losses{}, withSources: a.sources()}
+		w := setWriter{draft: d, set: &list[len(dropped)], lost: losses{}}
 		if len(dropped) > 0 && (a.step != first || len(d.batch)+size > batchSamples || len(d.change.Series) > samples.MaxRows/2) {
 			break // it would probably not fit, and leave a small entry for its rest
 		}
@@ -156,8 +156,6 @@ type setWriter struct {
 	lost   losses
 	count  int
 	key    []byte
-	// withSources is false below cluster version 4.
-	withSources bool
 	// The last labels node and instance whose node was looked up.
 	lookedUp [2]string
 	node     futago.FacilityID
@@ -243,9 +241,6 @@ func (w *setWriter) addSample(ctx context.Context, s *exposition.Sample) error {
 	s.Labels = s.Labels.Without("")
 	w.key = s.Labels.Append(w.key[:0])
 	key := seriesKey{Identity: samples.Identity{Node: w.nodeOf(s.Labels), Monitor: w.set.Owner, Metric: s.Name}, more: w.key, labels: s.Labels, scraped: w.set.Report != nil}
-	if !w.withSources {
-		key = seriesKey{Identity: legacyForms(key.Identity, key.labels, key.scraped)[0]}
-	}
 	if !s.Timed {
 		s.Time = w.set.At.UnixMilli()
 	}

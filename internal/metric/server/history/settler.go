@@ -6,7 +6,6 @@ import (
 
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring/report"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/task"
 )
 
@@ -42,7 +41,7 @@ func (s Settler) Run(ctx context.Context) {
 
 func (s Settler) step(ctx context.Context, r *task.Replica) (wrote bool, _ error) {
 	nodes, err := r.Repository(ctx)
-	if err != nil || r.Machine.Version() < clusterversion.V5 { // an older leader would not mark late results
+	if err != nil {
 		return false, err
 	}
 	b, err := report.Settle(ctx, timeseries.Source{DB: r.Metrics, Nodes: nodes}, s.Env.Expiry())

@@ -75,7 +75,6 @@ type Engine struct {
 
 	mu       sync.Mutex // guards the rest, and the mutable fields of instances
 	problems int        // open alerts as of the last sweep
-	divides  bool       // see dividesAlerts
 	signals  []alert.Signal
 	writes   []record.Doc
 	// inventories are what devices have reported, and their nodes lack.

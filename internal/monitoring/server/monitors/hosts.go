@@ -25,10 +25,7 @@ const (
 
 // ofAgent words the result of an agent that is too old for the check.
 func (e *Engine) ofAgent(in *instance, r monitoring.Result) monitoring.Result {
-	if !in.policy.WatchesHost() {
-		return e.ofOlderAgent(in, r)
-	}
-	if fromOlderAgent(r) {
+	if in.policy.WatchesHost() && fromOlderAgent(r) {
 		return monitoring.Result{monitoring.Item{Inapplicable: true}.Saying(alertfact.AgentTooOld.New())}
 	}
 	return r
@@ -111,3 +108,9 @@ func (e *Engine) signalOf(in *instance, incident monitoring.Incident) (s alert.S
 
 // maxProgram is above the kernel's limit for the name of a process.
 const maxProgram = 64
+
+// fromOlderAgent reports whether a result is what an agent before 0.7.0 says of a check that it does not know.
+// Its outbox outlasts an upgrade, so the version of the connected agent does not tell.
+func fromOlderAgent(r monitoring.Result) bool {
+	return len(r) == 1 && r[0].Outcome == monitoring.NoData && r[0].Message == "the agent does not know this check; upgrade it"
+}

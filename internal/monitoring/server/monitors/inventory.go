@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -26,12 +25,6 @@ func (e *Engine) noteInventory(n *futago.Node, reported *futago.Inventory) {
 	if !differs && !sameInventory(n.Inventory, monitoring.UpdatedInventory(n.Inventory, reported)) {
 		e.inventories[n.ID] = monitoring.UpdatedInventory(queued, reported)
 	}
-}
-
-// storesIdentity reports whether the cluster's version has all fields of an inventory.
-func (e *Engine) storesIdentity() bool {
-	replica, err := e.env.Replica()
-	return err != nil || replica.Machine.Version() >= clusterversion.V4
 }
 
 // storeInventories writes queued inventories into their nodes. After a failure, the next checks queue them again.
@@ -56,9 +49,6 @@ func (e *Engine) storeInventories(ctx context.Context, replica *task.Replica) {
 		n, found := x.Node(id)
 		_, differs := monitoring.OtherDevice(n.Inventory, e.inventories[id], true) // the node may have changed since the check
 		inventory := monitoring.UpdatedInventory(n.Inventory, e.inventories[id])
-		if replica.Machine.Version() < clusterversion.V4 {
-			inventory = monitoring.WithoutIdentity(inventory)
-		}
 		if found && !differs && !sameInventory(n.Inventory, inventory) {
 			n.Inventory = inventory
 			change.Nodes = append(change.Nodes, n)

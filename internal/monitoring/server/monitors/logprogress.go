@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -133,18 +132,13 @@ func (h *heldLogs) outcome() error {
 }
 
 // ClaimLog makes an agent the reader of its node's log, and returns the committed position.
-// Below cluster version 5 there is none.
 func (e *Engine) ClaimLog(ctx context.Context, a futago.Agent, claim monitoring.LogClaim) (p monitoring.LogProgress, _ error) {
 	c, err := e.current(ctx)
 	if err != nil {
 		return p, err
 	}
-	replica, err := e.env.Replica()
-	if err != nil {
-		return p, err
-	}
 	name := nameLog(target{claim.Monitor, claim.Node}, claim.Log)
-	if !c.readsLog(name) || replica.Machine.Version() < clusterversion.V5 {
+	if !c.readsLog(name) {
 		return p, nil
 	}
 	logs := e.newHeldLogs(a)

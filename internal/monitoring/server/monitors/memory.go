@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -28,8 +27,8 @@ type memory struct {
 	Scrapes []seriesSource `json:"scrapes,omitempty"`
 	// Shutdown is that of the host, for the check of its agent.
 	Shutdown shutdown `json:"shutdown,omitzero"`
-	// whole is false for what was stored below cluster version 5, or not at all.
-	whole bool
+	// kept is false for an instance that needs no memory.
+	kept bool
 }
 
 // seriesSource is something that reports a complete set of series each time.
@@ -47,7 +46,7 @@ func (s seriesSource) equal(other seriesSource) bool {
 }
 
 func (m memory) equal(other memory) bool {
-	return m.whole == other.whole && m.Shutdown.equal(other.Shutdown) && m.Equal(other.Memory) && slices.EqualFunc(m.Scrapes, other.Scrapes, seriesSource.equal)
+	return m.kept == other.kept && m.Shutdown.equal(other.Shutdown) && m.Equal(other.Memory) && slices.EqualFunc(m.Scrapes, other.Scrapes, seriesSource.equal)
 }
 
 // remember queues the memory of an instance, if that has changed. The caller holds mu.
@@ -60,16 +59,9 @@ func (e *Engine) remember(in *instance) {
 		e.storeMemory(in, memory{})
 		return
 	}
-	replica, err := e.env.Replica()
-	if err != nil {
-		return // the next result tries again
-	}
-	m := memory{Memory: in.state.Memory(in.policy), Shutdown: announced, whole: true}
+	m := memory{Memory: in.state.Memory(in.policy), Shutdown: announced, kept: true}
 	if in.policy.Scrape != nil {
 		m.Scrapes = in.sources
-	}
-	if replica.Machine.Version() < clusterversion.V5 {
-		m = m.belowV5()
 	}
 	e.storeMemory(in, m)
 }
@@ -91,19 +83,11 @@ func (e *Engine) storeMemory(in *instance, m memory) {
 }
 
 func (m memory) encode() []byte {
-	if !m.whole {
-		return encodeUsed(m.Used)
+	if !m.kept {
+		return nil
 	}
 	value, _ := json.Marshal(m) // strings always encode
 	return value
-}
-
-func decodeMemory(value []byte) memory {
-	m := memory{whole: true}
-	if json.Unmarshal(value, &m) != nil {
-		return decodeUsed(value)
-	}
-	return m
 }
 
 // restoreMemories continues from earlier leaders, and ends what was removed since. The caller holds mu.
@@ -114,7 +98,8 @@ func (e *Engine) restoreMemories(ctx context.Context, r record.Reader, c *config
 	}
 	for _, d := range docs {
 		monitor, node, _ := strings.Cut(d.Name, "/")
-		m := decodeMemory(d.Value)
+		var m memory
+		m.kept = json.Unmarshal(d.Value, &m) == nil // the next result replaces a damaged one
 		in := c.find(target{monitor, futago.FacilityID(node)})
 		if in == nil {
 			e.endSources(monitor, m.Scrapes)
@@ -129,10 +114,8 @@ func (e *Engine) restoreMemories(ctx context.Context, r record.Reader, c *config
 		if !in.storesSeries() {
 			e.endSeries(in)
 		}
-		if m.whole && in.policy.Kind.RemembersItems() {
+		if m.kept && in.policy.Kind.RemembersItems() {
 			in.state.Remember(m.Memory)
-		} else {
-			in.state.SetUsed(m.Used)
 		}
 	}
 	return nil

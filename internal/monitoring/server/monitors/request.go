@@ -93,7 +93,7 @@ func (e *Engine) once(ctx context.Context, c *config, d *definition, n *futago.N
 	case in.assignment != nil && in.via != "":
 		status.Items = judge(resultOf(e.askRelay(ctx, c, in.via, *in.assignment)))
 	case in.assignment != nil:
-		status.Items = judge(e.ofOlderAgent(in, e.ask(ctx, *in.assignment, patient)))
+		status.Items = judge(e.ask(ctx, *in.assignment, patient))
 	default:
 		cpuqueue.AwaitTurn()
 		status.Items = judge(e.explainRefusal(ctx, in, e.checker(in).RunOnce(ctx, d.TimeLimit())))

@@ -80,7 +80,6 @@ func (e *Engine) judge(in *instance, at time.Time, r monitoring.Result, checked 
 	}
 	r, ends := e.weighEvents(in, at, r)
 	wasUp := in.state.Answers(in.policy)
-	in.state.Undivided = !e.dividesAlerts()
 	in.explainers = e.config.Load().explainersOf(in, e.env.Now(), r)
 	in.noteOutage(r)
 	in.state.At = at
@@ -339,7 +338,6 @@ func eachOpen(ctx context.Context, r record.Reader, visit func(target, *alert.Al
 func (e *Engine) restore(ctx context.Context, r record.Reader, c *config) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.dividesAlerts() // while the replica is known to be open
 	err := e.restoreMemories(ctx, r, c)
 	return cmp.Or(err, e.restoreStrangers(ctx, r), e.restorePartners(ctx, r), e.pruneWaits(ctx, r, c), eachProblem(ctx, r, func(t target, a *alert.Alert) {
 		in := c.owner(t)

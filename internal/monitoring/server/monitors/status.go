@@ -44,9 +44,6 @@ func (e *Engine) Status(ctx context.Context, q monitoring.Query) (monitoring.Pag
 			continue
 		}
 		s := e.status(in)
-		if s.Device != nil && !e.storesIdentity() {
-			s.Device = cmp.Or(monitoring.WithoutIdentity(s.Device), &futago.Inventory{})
-		}
 		page.Statuses, last, items = append(page.Statuses, s), in.target, items+len(s.Items)
 	}
 	return page, nil

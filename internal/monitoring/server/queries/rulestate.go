@@ -11,11 +11,10 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/gap"
 	"github.com/futago/futago/internal/monitoring/promalert"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
-// Waits has the waits of each alerting rule, by [Monitor.ID]. It is written from cluster version 4.
+// Waits has the waits of each alerting rule, by [Monitor.ID].
 const Waits record.Class[promalert.Waits] = "monitor waits"
 
 // ruleState is the pending and firing series of an alerting rule. It continues from the open
@@ -51,7 +50,7 @@ func (s *ruleState) update(ctx context.Context, found []promalert.Firing, now ti
 	r := s.active.Update(s.Query, found, now, s.Policy.Interval())
 	waits := s.active.Waits(offset)
 	s.carry(waits)
-	if !maps.Equal(waits, s.stored) && replica.Machine.Version() >= clusterversion.V4 {
+	if !maps.Equal(waits, s.stored) {
 		s.store(waits)
 	}
 	return r

@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/task"
@@ -170,12 +169,6 @@ func (s session) sweep(ctx context.Context, scan *discovery.Scan, left []discove
 		return s.update(ctx, scan, nil, func() {
 			scan.Skip(len(left), fmt.Sprintf("%s to %s: %s", left[0].Address, left[len(left)-1].Address, err))
 		})
-	}
-	if s.replica.Machine.Version() < clusterversion.V4 {
-		for i := range reply.Hosts {
-			reply.Hosts[i].Inventory = monitoring.WithoutIdentity(reply.Hosts[i].Inventory)
-			reply.Hosts[i].OtherHostKeys = nil
-		}
 	}
 	return s.update(ctx, scan, reply.Hosts, func() {
 		scan.Probed += reply.Done

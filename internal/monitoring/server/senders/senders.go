@@ -18,7 +18,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/monitoring/gap"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/internal/task"
@@ -41,7 +40,7 @@ const (
 	maxSenders = 1000
 )
 
-// steadySender is the record of a steady sender, by its name. It is written from cluster version 5.
+// steadySender is the record of a steady sender, by its name.
 type steadySender struct {
 	Name string `json:"name"`
 	// Since is set while it is not steady yet. It is the date at which its run of samples began.
@@ -184,10 +183,8 @@ func (w *Watch) Run(ctx context.Context) {
 		if err := w.load(ctx, r); err != nil {
 			return err
 		}
-		if r.Machine.Version() >= clusterversion.V5 {
-			if err := w.review(ctx, r); err != nil {
-				return err
-			}
+		if err := w.review(ctx, r); err != nil {
+			return err
 		}
 		task.Sleep(ctx, task.Beat(interval))
 		return nil
@@ -254,14 +251,14 @@ func (w *Watch) review(ctx context.Context, r *task.Replica) (err error) {
 			return err
 		}
 	}
-	b, err := w.changes(alerts, r.Machine.Version())
+	b, err := w.changes(alerts)
 	if err != nil {
 		return err
 	}
 	return alerts.Commit(ctx, b.Writes...)
 }
 
-func (w *Watch) changes(alerts *task.Alerts, version clusterversion.Version) (b record.Batch, err error) {
+func (w *Watch) changes(alerts *task.Alerts) (b record.Batch, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for name, s := range w.steady {
@@ -278,7 +275,7 @@ func (w *Watch) changes(alerts *task.Alerts, version clusterversion.Version) (b 
 		case !s.Silent && w.standing(name).Outcome == peer.Silent:
 			alerts.Send(problem)
 			err = errors.Join(err, steadySenders.Put(&b, name, steadySender{Name: name, Silent: true}))
-		case !s.Silent && version >= clusterversion.V6 && w.lateFor(name) != s.Quiet:
+		case !s.Silent && w.lateFor(name) != s.Quiet:
 			err = errors.Join(err, steadySenders.Put(&b, name, steadySender{Name: name, Quiet: w.lateFor(name)}))
 		}
 	}

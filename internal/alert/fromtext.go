@@ -2,21 +2,25 @@ package alert
 
 import (
 	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/replica/record"
 )
 
-// Below cluster version 4, alerts and their messages are stored without facts, and their texts are
-// all that a later leader has. The wording here is that of those releases.
+// Releases up to 0.3.0 stored alerts and messages without facts, and some fields only as text.
+// The wording here is that of those releases.
 
 const awaitingParents = "waiting for the next check of the node's parents"
 
-// legacyEnding returns how an alert ended that was stored below version 3, if it was without a recovery.
-func legacyEnding(message string) string {
+// endingInText returns how an alert ended that was stored below version 3, if it was without a recovery.
+func endingInText(message string) string {
 	switch message {
 	case "expired: no further occurrence was reported":
 		return Expired
@@ -26,31 +30,72 @@ func legacyEnding(message string) string {
 	return ""
 }
 
-// Restore sets the fields that a stored alert lacks because an earlier version kept them only in its texts.
-func (a *Alert) Restore() {
+// CompletedFromText returns the live alerts and queued messages that lack fields which their texts imply, with these fields.
+func CompletedFromText(ctx context.Context, r record.Reader) ([]record.Doc, error) {
+	var b record.Batch
+	errAlerts := convertEach(ctx, r, &b, Live, func(a *Alert) uint64 {
+		a.completeLive()
+		return a.ID
+	})
+	errOutbox := convertEach(ctx, r, &b, Outbox, func(d *Delivery) uint64 {
+		d.completeFromText()
+		return d.Number
+	})
+	return b.Writes, errors.Join(errAlerts, errOutbox)
+}
+
+// convertEach adds the documents that convert changes to a batch. convert returns a document's number.
+func convertEach[T any](ctx context.Context, r record.Reader, b *record.Batch, class record.Class[T], convert func(*T) uint64) error {
+	return eachDoc(ctx, r, string(class), record.Range{}, func(doc []byte) error {
+		var stored, next T
+		if err := errors.Join(json.Unmarshal(doc, &stored), json.Unmarshal(doc, &next)); err != nil {
+			return err
+		}
+		number := convert(&next)
+		if reflect.DeepEqual(stored, next) {
+			return nil
+		}
+		return class.Put(b, DocName(number), next)
+	})
+}
+
+// completeLive also sets what only the state machine reads.
+func (a *Alert) completeLive() {
+	a.completeFromText()
+	a.restoreWithheldFrom()
+	if a.Source == FromMonitor && a.Flapping && a.Open() && !a.ExpiresAt.IsZero() { // it expires for no other reason
+		a.Healthy = true
+	}
+}
+
+// completeFromText sets the fields that an earlier release kept only in an alert's texts.
+func (a *Alert) completeFromText() {
+	if a.Ending == "" && !a.Open() {
+		a.Ending = endingInText(a.Message)
+	}
 	a.restoreHold()
 	if a.WithheldBy == "" {
 		a.restoreWithheldBy()
 	}
 	if a.Ack != nil && a.Ack.At.IsZero() {
-		a.Ack.At = a.legacyAckTime()
+		a.Ack.At = a.ackTimeInHistory()
 	}
 	for i, e := range a.History {
 		if reason, withheld := strings.CutPrefix(e.Text, "withheld: "); withheld && e.Parent == "" {
-			a.History[i].Parent = legacyParent(reason, a.Node)
+			a.History[i].Parent = parentInText(reason, a.Node)
 		}
 	}
 	if a.Unit == "" {
 		return
 	}
-	a.Session = cmp.Or(a.Session, legacySession(a.Subject, a.Message))
+	a.Session = cmp.Or(a.Session, sessionInText(a.Subject, a.Message))
 	for _, p := range a.problems() {
-		p.Session = cmp.Or(p.Session, legacySession(a.Subject, p.Message))
+		p.Session = cmp.Or(p.Session, sessionInText(a.Subject, p.Message))
 	}
 }
 
-// legacyAckTime returns when an alert was acknowledged, which only its history has.
-func (a *Alert) legacyAckTime() time.Time {
+// ackTimeInHistory returns when an alert was acknowledged, which only its history has.
+func (a *Alert) ackTimeInHistory() time.Time {
 	for _, e := range slices.Backward(a.History) {
 		if e.Request != "" && strings.HasPrefix(e.Text, "acknowledged by ") {
 			return e.At
@@ -85,13 +130,13 @@ func (a *Alert) restoreHold() {
 func (a *Alert) restoreWithheldBy() {
 	if name, silenced := strings.CutPrefix(a.Withheld, "silence "); silenced {
 		a.Hold, a.WithheldBy = holdSilence, name
-	} else if parent := legacyParent(a.Withheld, a.Node); parent != "" {
+	} else if parent := parentInText(a.Withheld, a.Node); parent != "" {
 		a.Hold, a.WithheldBy = holdParentDown, parent
 	}
 }
 
-// legacyParent returns the other node that a reason for withholding says is down, or "".
-func legacyParent(reason, node string) string {
+// parentInText returns the other node that a reason for withholding says is down, or "".
+func parentInText(reason, node string) string {
 	rest, down := strings.CutSuffix(reason, " is down")
 	parent := rest[strings.LastIndexByte(rest, ' ')+1:]
 	if !down || !strings.HasPrefix(rest, "dependency ") || parent == node {
@@ -100,8 +145,8 @@ func legacyParent(reason, node string) string {
 	return parent
 }
 
-// legacySession returns the session that a job alert names in its key, or at the end of its message.
-func legacySession(s Subject, message string) (id string) {
+// sessionInText returns the session that a job alert names in its key, or at the end of its message.
+func sessionInText(s Subject, message string) (id string) {
 	const pointer = "; see futago session show "
 	switch i := strings.LastIndex(message, pointer); {
 	case s.Name == "job-late" && i < 0 || s.Name == "job-waiting":
@@ -129,12 +174,12 @@ func (a *Alert) problems() (list []*Problem) {
 	return list
 }
 
-// restore is [Alert.Restore] for a queued message.
-func (d *Delivery) restore() {
+// completeFromText sets the fields that an earlier release kept only in the texts of a queued message.
+func (d *Delivery) completeFromText() {
 	for i := range d.Alerts {
 		n := &d.Alerts[i]
 		if n.Unit != "" && n.Session == "" {
-			n.Session = legacySession(n.Subject, n.Message)
+			n.Session = sessionInText(n.Subject, n.Message)
 		}
 		switch {
 		case n.Fact != nil || n.Source == FromPrometheus:
@@ -144,55 +189,4 @@ func (d *Delivery) restore() {
 			n.Fact = alertfact.PartlyOK.New()
 		}
 	}
-}
-
-// belowV4 returns a copy that a cluster below version 4 can store.
-func (a *Alert) belowV4() Alert {
-	c := *a
-	c.Labels, c.WithheldFrom, c.Relapse, c.Notified = nil, nil, 0, slices.Clone(a.Notified)
-	for i := range c.Notified {
-		c.Notified[i].NoData, c.Notified[i].Owner = false, ""
-	}
-	if a.Ack != nil {
-		c.Ack = &Ack{Owner: a.Ack.Owner, Comment: a.Ack.Comment, Until: a.Ack.Until}
-	}
-	if a.Hold == holdDisplaced {
-		c.Hold = ""
-	}
-	c.Message = fact.AsReleased(c.Message, c.Fact)
-	c.Fact, c.Session, c.WithheldBy = nil, "", ""
-	c.Earlier, c.History = slices.Clone(a.Earlier), slices.Clone(a.History)
-	if a.Problem != nil {
-		c.Problem = new(*a.Problem)
-	}
-	if a.Peak != nil {
-		c.Peak = new(*a.Peak)
-	}
-	for _, p := range c.problems() {
-		p.Message = fact.AsReleased(p.Message, p.Fact)
-		p.Fact, p.Session = nil, ""
-	}
-	for i := range c.History {
-		c.History[i].Fact, c.History[i].Parent = nil, ""
-		c.History[i].Priority, c.History[i].By = "", ""
-	}
-	c.Note = nil
-	return c
-}
-
-func noticesBelowV6(list []Notice) []Notice {
-	list = slices.Clone(list)
-	for i := range list {
-		list[i].Reopens = false
-	}
-	return list
-}
-
-func noticesBelowV4(list []Notice) []Notice {
-	list = slices.Clone(list)
-	for i := range list {
-		list[i].Message = fact.AsReleased(list[i].Message, list[i].Fact)
-		list[i].Fact, list[i].Session, list[i].Labels, list[i].Owner = nil, "", nil, ""
-	}
-	return list
 }

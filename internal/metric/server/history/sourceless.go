@@ -8,9 +8,9 @@ import (
 	"github.com/futago/futago/internal/replica/samples"
 )
 
-// legacyForms returns how a series may have been stored below cluster version 4, the likeliest first.
+// sourcelessForms returns how a series may have been stored below cluster version 4, the likeliest first.
 // A series had no source there, and no label node of its own: that became its node or exported_node.
-func legacyForms(of samples.Identity, labels exposition.Labels, scraped bool) []samples.Identity {
+func sourcelessForms(of samples.Identity, labels exposition.Labels, scraped bool) []samples.Identity {
 	form := func(node futago.FacilityID, labels exposition.Labels) samples.Identity {
 		return samples.Identity{Node: node, Metric: of.Metric, Key: string(labels.Without(exposition.Node).Append(nil))}
 	}

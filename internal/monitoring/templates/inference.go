@@ -11,23 +11,16 @@ import (
 	"github.com/futago/futago/internal/resource/origin"
 )
 
-// Releases before 0.7.0 stored no origins. This file infers them from names, for a cluster that has
-// not recorded them yet, and for the files and clients of those releases.
+// Releases before 0.7.0 stored no origins. This file infers them from names, for the migration of
+// their clusters, and for their exported files.
 
-// WithOrigins returns the site with inferred origins, unless its cluster records them.
-func (s Site) WithOrigins(all []Available) Site {
-	if s.inferred || Recorded(all) {
-		return s
-	}
+// InferOrigins returns the site with the origins that its names imply. own are the site's templates.
+func (s Site) InferOrigins(own []Template) Site {
 	in := inference{Site: s, open: func(*monitoring.Monitor) bool { return true }}
-	s.Monitors = in.monitors(all)
+	s.Monitors = in.monitors(All(own))
 	s.Dependencies = inferDependencies(s.Monitors, s.Dependencies)
-	s.inferred = true
 	return s
 }
-
-// Recorded reports whether the cluster that has listed these templates records origins.
-func Recorded(all []Available) bool { return len(all) > 0 && all[0].Recorded }
 
 // Adopt gives an origin to each written monitor that is new, has none, and is evidently a template's:
 // from an earlier export, or printed by an earlier "futago monitor template". s is the site before the write.
@@ -69,7 +62,7 @@ func AdoptDependencies(s Site, written []alert.Dependency) {
 // earliest returns the definition that monitors without an origin come from. It has no monitors
 // if the template is newer than the origins.
 func (a *Available) earliest() *Available {
-	if !a.Shipped || a.Version == firstVersion || a.Version == "" { // an earlier manager lists no version
+	if !a.Shipped || a.Version == firstVersion {
 		return a
 	}
 	h := shipped()[a.Name]

@@ -8,7 +8,7 @@ import (
 )
 
 // Below cluster version 4, only a switch's detail says that it was a drill, or how a host was fenced.
-var legacyDetail = sync.OnceValue(func() *regexp.Regexp {
+var switchDetail = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^(?:it lost contact with manager \S+; )?(drill by [^:]*(?:: )?)?` +
 		`(?:(fence device \S+ powered host)|(fence device \S+ confirmed)|([^:]* confirmed that host \S+ is off$))?`)
 })
@@ -18,7 +18,7 @@ func completeSwitch(s futago.Switch) futago.Switch {
 	if s.Drill || s.Fenced != "" {
 		return s
 	}
-	match := legacyDetail().FindStringSubmatch(s.Detail)
+	match := switchDetail().FindStringSubmatch(s.Detail)
 	s.Drill = match[1] != ""
 	switch {
 	case match[2] != "":
