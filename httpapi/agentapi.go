@@ -34,16 +34,13 @@ func (a *API) agentRoutes(r chi.Router) {
 	r.Post("/agent/v1/self", a.leading(func(w http.ResponseWriter, r *http.Request, who futago.Agent) { a.reply(w, r, who, nil) }))
 	r.Post("/agent/v1/poll", a.known(a.poll))
 	r.Post("/agent/v1/runs/start", agentCall(a, maxAgentResult, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in futago.RunStart) {
-		a.inTurn(w, r, func() (any, error) { return a.o.Backend.StartAgentRun(r.Context(), who, in) })
+		a.inTurn(w, r, func() (any, error) { return a.o.Services.Agents.StartAgentRun(r.Context(), who, in) })
 	}))
 	r.Post("/agent/v1/runs/end", agentCall(a, maxAgentResult, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in futago.RunResult) {
-		a.inTurn(w, r, func() (any, error) { return nil, a.o.Backend.EndAgentRun(r.Context(), who, in) })
-	}))
-	r.Post("/agent/v1/found", agentCall(a, maxAgentResult, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in futago.FileFound) {
-		a.reply(w, r, nil, a.o.Backend.AgentFound(r.Context(), who, in))
+		a.inTurn(w, r, func() (any, error) { return nil, a.o.Services.Agents.EndAgentRun(r.Context(), who, in) })
 	}))
 	r.Post("/agent/v1/runs/output", agentCall(a, maxAgentOutput, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in []futago.OutputPart) {
-		a.reply(w, r, nil, a.o.Backend.AgentOutput(r.Context(), who, in))
+		a.reply(w, r, nil, a.o.Services.Agents.AgentOutput(r.Context(), who, in))
 	}))
 	a.agentMonitorRoutes(r)
 	a.agentProgressRoutes(r)
@@ -116,7 +113,7 @@ func (a *API) agent(r *http.Request) (futago.Agent, error) {
 	if r.TLS == nil {
 		return futago.Agent{}, futago.Errorf(futago.CodeUnauthorized, "agents must connect over HTTPS")
 	}
-	return a.o.Backend.Agent(r.Context(), r.TLS.PeerCertificates)
+	return a.o.Services.Agents.Agent(r.Context(), r.TLS.PeerCertificates)
 }
 
 // readBody reads what an agent sends. Members that this version does not know are passed
@@ -170,7 +167,7 @@ func (a *API) enrol(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
 	defer cancel()
 	if in.Token != "" {
-		out, err := a.o.Backend.EnrolAgent(ctx, in)
+		out, err := a.o.Services.Agents.EnrolAgent(ctx, in)
 		a.reply(w, r, out, err)
 		return
 	}
@@ -179,7 +176,7 @@ func (a *API) enrol(w http.ResponseWriter, r *http.Request) {
 		a.reply(w, r, nil, err)
 		return
 	}
-	out, err := a.o.Backend.RenewAgent(ctx, who, in)
+	out, err := a.o.Services.Agents.RenewAgent(ctx, who, in)
 	a.reply(w, r, out, err)
 }
 
@@ -202,7 +199,7 @@ func (a *API) poll(w http.ResponseWriter, r *http.Request, who futago.Agent) {
 		// The server ends the request's context now, and its buffers are to go.
 		ctx := context.WithValue(context.Background(), callerKey{}, callerOf(r.Context()))
 		r = (&http.Request{Method: r.Method}).WithContext(ctx) //nolint:contextcheck // as said
-		left := a.o.Backend.PollAgent(who, in, from.Addr().Unmap(), func(out futago.AgentOrders, err error) {
+		left := a.o.Services.Agents.PollAgent(who, in, from.Addr().Unmap(), func(out futago.AgentOrders, err error) {
 			held.Answer(func(w http.ResponseWriter) {
 				if err != nil { // it has no business here any more
 					w.Header().Set("Connection", "close")
@@ -217,7 +214,7 @@ func (a *API) poll(w http.ResponseWriter, r *http.Request, who futago.Agent) {
 	}
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(agentHold + writeTimeout)) // a recorder of a test has none
 	done := make(chan struct{})
-	a.o.Backend.PollAgent(who, in, from.Addr().Unmap(), func(out futago.AgentOrders, err error) {
+	a.o.Services.Agents.PollAgent(who, in, from.Addr().Unmap(), func(out futago.AgentOrders, err error) {
 		defer close(done)
 		a.reply(w, r, out, err)
 	})

@@ -42,11 +42,11 @@ func (a *API) putFile(w http.ResponseWriter, r *http.Request, who futago.Agent, 
 		a.reply(w, r, nil, futago.Errorf(futago.CodeInvalid, "a file part must have at most %d bytes and state the total size", futago.MaxFilePart))
 		return
 	}
-	a.reply(w, r, nil, a.o.Backend.PutAgentFile(r.Context(), who, run, part, r.ContentLength, whole, r.Body))
+	a.reply(w, r, nil, a.o.Services.Agents.PutAgentFile(r.Context(), who, run, part, r.ContentLength, whole, r.Body))
 }
 
 func (a *API) getFile(w http.ResponseWriter, r *http.Request, who futago.Agent, run, part string) {
-	data, size, err := a.o.Backend.AgentFile(r.Context(), who, run, part)
+	data, size, err := a.o.Services.Agents.AgentFile(r.Context(), who, run, part)
 	if err != nil {
 		a.reply(w, r, nil, err)
 		return

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/run/fleet"
@@ -17,10 +16,7 @@ import (
 // repeatableAgentToken gives a token the ID of its request. If an earlier request has stored that
 // token, it returns the stored one, whose signature is the same.
 func (a *API) repeatableAgentToken(ctx context.Context, t futago.AgentToken) (futago.AgentToken, error) {
-	b := a.view(ctx).services.Agents
-	if b == nil {
-		return t, nil
-	}
+	b := a.services(ctx).Agents
 	proposal := a.actor(ctx).Proposal
 	t.ID = fleet.TokenIDOf(proposal[:])
 	stored, err := b.EnrolmentTokens(ctx)
@@ -38,10 +34,6 @@ const downloadTimeout = 30 * time.Minute
 // serveInstall answers hosts that are not enrolled yet. Nothing that it sends is secret.
 func (a *API) serveInstall(w http.ResponseWriter, r *http.Request) {
 	b := a.o.Services.Agents
-	if b == nil {
-		a.reply(w, r, nil, rest.ErrUnsupported)
-		return
-	}
 	name := strings.TrimPrefix(r.URL.Path, fleet.InstallPath+"/")
 	text, builtIn := map[string][]byte{"ca.pem": b.ClusterCA(), "install.sh": fleet.ShellScript, "install.ps1": fleet.PowerShellScript}[name]
 	var content io.ReadSeeker = bytes.NewReader(text)

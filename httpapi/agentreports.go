@@ -18,9 +18,6 @@ import (
 
 func (a *API) agentMonitorRoutes(r chi.Router) {
 	b := a.o.Services.Monitors
-	if b == nil {
-		return
-	}
 	r.Post(monitoring.PlanPath, agentCall(a, maxAgentOutput, func(w http.ResponseWriter, r *http.Request, who futago.Agent, _ struct{}) {
 		plan, err := b.MonitorPlan(r.Context(), who)
 		a.reply(w, r, plan, err)
@@ -32,9 +29,6 @@ func (a *API) agentMonitorRoutes(r chi.Router) {
 
 func (a *API) agentGuestRoutes(r chi.Router) {
 	b := a.o.Services.Groups
-	if b == nil {
-		return
-	}
 	r.Post(guest.AgentPath, agentCall(a, guest.MaxReportBytes, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in guest.Report) {
 		reply, err := b.GuestReport(r.Context(), who, in)
 		a.reply(w, r, reply, err)
@@ -43,9 +37,6 @@ func (a *API) agentGuestRoutes(r chi.Router) {
 
 func (a *API) pairRoutes(r chi.Router) {
 	b := a.o.Services.Groups
-	if b == nil {
-		return
-	}
 	r.Post(groupdef.ReportPath, agentCall(a, groupdef.MaxReportBytes, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in groupdef.NodeReport) {
 		orders, err := b.NodeReport(r.Context(), who, in)
 		if r.Context().Err() == nil { // a node cancels a held report whenever it has news
@@ -63,9 +54,6 @@ func (a *API) pairRoutes(r chi.Router) {
 
 func (a *API) realServerRoutes(r chi.Router) {
 	b := a.o.Services.Groups
-	if b == nil {
-		return
-	}
 	r.Post(lb.PlanPath, agentCall(a, maxAgentOutput, func(w http.ResponseWriter, r *http.Request, who futago.Agent, _ struct{}) {
 		plan, err := b.RealServerPlan(who)
 		a.reply(w, r, plan, err)
@@ -77,9 +65,6 @@ func (a *API) realServerRoutes(r chi.Router) {
 
 func (a *API) agentProgressRoutes(r chi.Router) {
 	b := a.o.Services.Agents
-	if b == nil {
-		return
-	}
 	r.Post(consumed.ClaimPath, agentCall(a, maxAgentOutput, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in consumed.Claim) {
 		files, err := b.ClaimFiles(r.Context(), who, in)
 		a.reply(w, r, files, err)

@@ -25,6 +25,7 @@ import (
 
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 func (f *fake) Agents(context.Context) ([]futago.AgentStatus, error) {
@@ -33,7 +34,7 @@ func (f *fake) Agents(context.Context) ([]futago.AgentStatus, error) {
 	return f.agents, f.readErr
 }
 
-func (f *fake) RemoveAgent(ctx context.Context, a httpapi.Actor, id string) error {
+func (f *fake) RemoveAgent(ctx context.Context, a service.Actor, id string) error {
 	return f.propose(ctx, a, func() error {
 		n := len(f.agents)
 		if f.agents = slices.DeleteFunc(f.agents, func(s futago.AgentStatus) bool { return s.ID == id }); len(f.agents) == n {
@@ -107,13 +108,6 @@ func (f *fake) AgentFile(_ context.Context, a futago.Agent, run, part string) (i
 	}
 	text := run + " " + part
 	return io.NopCloser(strings.NewReader(text)), int64(len(text)), nil
-}
-
-func (f *fake) AgentFound(_ context.Context, a futago.Agent, found futago.FileFound) error {
-	if found.Journal == "" {
-		return futago.Errorf(futago.CodeForbidden, "%s may not", a.Name)
-	}
-	return nil
 }
 
 func TestAgents(t *testing.T) {
@@ -253,8 +247,6 @@ func TestAgentAPI(t *testing.T) {
 		{"an end", "1", end, `{"run":"r"}`, 204, ""},
 		{"an end of another's", "1", end, `{}`, 403, "web1 may not"},
 		{"output", "1", output, `[{"run":"r"}]`, 204, ""},
-		{"a file", "1", "/agent/v1/found", `{"journal":"j","number":1}`, 204, ""},
-		{"a file of another's", "1", "/agent/v1/found", `{}`, 403, "web1 may not"},
 		{"no certificate", "", poll, `{}`, 401, "unauthorized"},
 		{"a stranger's", "2", end, `{}`, 401, "unauthorized"},
 		{"no JSON", "1", poll, `<`, 422, "cannot be read"},

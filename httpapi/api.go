@@ -46,10 +46,8 @@ type API struct {
 	turns   queue.Turns // of changes of runs
 
 	admission admission
-	// foreignWrites makes a precondition and its change atomic for another program's Backend.
-	foreignWrites sync.Mutex
-	roles         roleCache
-	visits        visitCounts
+	roles     roleCache
+	visits    visitCounts
 
 	routesOnce sync.Once
 	routes     http.Handler
@@ -206,7 +204,7 @@ func health(w http.ResponseWriter, _ *http.Request) {
 // ready asks nobody for credentials, so it does not repeat causes, which may
 // name files and addresses.
 func (a *API) ready(w http.ResponseWriter, r *http.Request) {
-	err := a.o.Backend.Ready(r.Context())
+	err := a.o.Services.Cluster.Ready(r.Context())
 	if err == nil {
 		health(w, r)
 		return

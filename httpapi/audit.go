@@ -37,9 +37,6 @@ func draftOf(ctx context.Context) *auditDraft {
 // audit records the changes, sign-ins and refusals of the API and console.
 func (a *API) audit(next http.Handler) http.Handler {
 	b := a.o.Services.Accounts
-	if b == nil {
-		return next
-	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		d := &auditDraft{}
 		defer func() {

@@ -21,7 +21,7 @@ import (
 // withAudit adds a change's objects and arguments to its audit entry. Objects are read back
 // with masked secrets, and only listed types of request bodies are copied.
 func withAudit(a *API, op *huma.Operation, f handler) handler {
-	if a.o.Services.Accounts == nil || op.Method == http.MethodGet {
+	if op.Method == http.MethodGet {
 		return f
 	}
 	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
@@ -109,9 +109,9 @@ func (k objectKey) String() string {
 // snapshotOf reads an object without its secrets. A missing object is the zero value.
 func (a *API) snapshotOf(ctx context.Context, key objectKey) (resource.Object, error) {
 	if read := snapshots[key.kind.Describe().Path()]; read != nil {
-		return read(ctx, a.viewFor(nil), key.name)
+		return read(ctx, a.o.Services, key.name)
 	}
-	o, err := a.viewFor(nil).objects().GetObject(ctx, key.kind, key.name)
+	o, err := a.o.Services.Objects.GetObject(ctx, key.kind, key.name)
 	if futago.CodeOf(err) == futago.CodeNotFound {
 		err = nil
 	}

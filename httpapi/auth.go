@@ -180,7 +180,7 @@ func (a *authenticator) token(ctx context.Context, text string) (caller, error) 
 		return caller{}, bad
 	}
 	find := func(ctx context.Context) (futago.Token, error) {
-		t, err := a.o.Backend.Token(ctx, id)
+		t, err := a.o.Services.Accounts.Token(ctx, id)
 		if futago.CodeOf(err) == futago.CodeNotFound {
 			return t, bad
 		}
@@ -204,7 +204,7 @@ func (a *authenticator) token(ctx context.Context, text string) (caller, error) 
 
 // user is the user behind a name; an unknown name is a user without a password.
 func (a *authenticator) user(ctx context.Context, name string) (futago.User, error) {
-	u, err := a.o.Backend.User(ctx, name)
+	u, err := a.o.Services.Accounts.User(ctx, name)
 	if futago.CodeOf(err) == futago.CodeNotFound {
 		return futago.User{}, nil
 	}

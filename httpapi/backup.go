@@ -30,7 +30,7 @@ func (a *API) backupOperation(api huma.API) {
 		}
 		//nolint:contextcheck // it gets the request's own, which is not bounded in time
 		return a.download(func(ctx context.Context, begin func(context.Context, string) io.Writer) error {
-			return a.o.Backend.Backup(ctx, in.Passphrase, begin)
+			return a.o.Services.Cluster.Backup(ctx, in.Passphrase, begin)
 		}), nil
 	})
 }

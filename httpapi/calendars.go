@@ -37,7 +37,7 @@ func (a *API) calendarOperations(api huma.API) {
 		if err := first.UnmarshalText([]byte(in.Month + "-01")); err != nil {
 			return nil, futago.Errorf(futago.CodeInvalid, "query.month: %q is not a valid month after 1970-01", in.Month).WithAction("write it like 2027-01")
 		}
-		list, err := a.o.Backend.CalendarMonth(ctx, in.Name, first)
+		list, err := a.o.Services.Calendars.CalendarMonth(ctx, in.Name, first)
 		return &body[[]futago.CalendarDay]{list}, err
 	})
 }

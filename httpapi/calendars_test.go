@@ -2,6 +2,7 @@ package httpapi_test
 
 import (
 	"context"
+	"encoding/json"
 	"maps"
 	"net/http"
 	"slices"
@@ -10,8 +11,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/service"
 )
 
 func (f *fake) Calendars(context.Context) (list []futago.CalendarState, _ error) {
@@ -36,23 +39,6 @@ func (f *fake) Calendar(_ context.Context, name string) (futago.Calendar, error)
 func (f *fake) CalendarMonth(ctx context.Context, name string, of futago.Date) ([]futago.CalendarDay, error) {
 	_, err := f.Calendar(ctx, name)
 	return []futago.CalendarDay{{Date: of, Business: true, Hours: []string{"09:00-17:00"}}}, err
-}
-
-func (f *fake) PutCalendar(ctx context.Context, a httpapi.Actor, c futago.Calendar) error {
-	return f.propose(ctx, a, func() error {
-		f.calendars[c.Name] = c
-		return nil
-	})
-}
-
-func (f *fake) DeleteCalendar(ctx context.Context, a httpapi.Actor, name string) error {
-	if _, err := f.Calendar(ctx, name); err != nil {
-		return err
-	}
-	return f.propose(ctx, a, func() error {
-		delete(f.calendars, name)
-		return nil
-	})
 }
 
 func TestCalendars(t *testing.T) {
@@ -93,4 +79,36 @@ func TestCalendars(t *testing.T) {
 		wantProblem(t, s.get(t, path+missing), http.StatusNotFound, futago.CodeNotFound)
 	}
 	wantProblem(t, s.admin(t, http.MethodDelete, path+"/office", ""), http.StatusNotFound, futago.CodeNotFound)
+}
+
+// GetObject knows only calendars.
+func (f *fake) GetObject(ctx context.Context, k resource.Kind, name string) (resource.Object, error) {
+	if k != kinds.Calendars {
+		return f.Empty.GetObject(ctx, k, name)
+	}
+	c, err := f.Calendar(ctx, name)
+	if err != nil {
+		return resource.Object{}, err
+	}
+	doc, err := json.Marshal(c)
+	return resource.Object{Name: name, Revision: resource.Revision(doc), Value: doc}, err
+}
+
+// ChangeObjects sets or removes one calendar.
+func (f *fake) ChangeObjects(ctx context.Context, a service.Actor, k resource.Kind, change resource.Change) ([]resource.Object, error) {
+	if change.Remove != "" {
+		if _, err := f.Calendar(ctx, change.Remove); err != nil {
+			return nil, err
+		}
+		return nil, f.propose(ctx, a, func() error { delete(f.calendars, change.Remove); return nil })
+	}
+	var c futago.Calendar
+	if err := json.Unmarshal(change.Set[0], &c); err != nil {
+		return nil, err
+	}
+	if err := f.propose(ctx, a, func() error { f.calendars[c.Name] = c; return nil }); err != nil {
+		return nil, err
+	}
+	o, err := f.GetObject(ctx, k, c.Name)
+	return []resource.Object{o}, err
 }

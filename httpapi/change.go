@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/compact"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -23,8 +24,8 @@ const keyHeader = "Idempotency-Key"
 
 // pending is a change whose request is being read.
 type pending struct {
-	hash    hash.Hash // of all that makes the request what it is; nil without a key
-	compact hash.Hash // the same without JSON whitespace
+	// hash covers all that identifies the request, apart from JSON whitespace. It is nil without a key.
+	hash hash.Hash
 }
 
 type pendingKey struct{}
@@ -49,7 +50,7 @@ func keyParameter() *huma.Param {
 }
 
 // change registers an operation that changes something through the log.
-func change[I, O any](a *API, api huma.API, op huma.Operation, need rest.Need, f func(context.Context, Actor, *I) (*O, error)) {
+func change[I, O any](a *API, api huma.API, op huma.Operation, need rest.Need, f func(context.Context, service.Actor, *I) (*O, error)) {
 	rest.Register(routerOf(a, api), rest.Change, op, need, func(ctx context.Context, in *I) (*O, error) {
 		return f(ctx, a.actor(ctx), in)
 	})
@@ -74,17 +75,16 @@ func (a *API) takeKey(ctx huma.Context, next func(huma.Context)) {
 				WithAction("send 32 hexadecimal digits or a UUID, generated randomly for each change"))
 			return
 		}
-		p.hash, p.compact = hmac.New(sha256.New, a.o.SessionKey[:]), hmac.New(sha256.New, a.o.SessionKey[:])
+		p.hash = hmac.New(sha256.New, a.o.SessionKey[:])
 		r, _ := humachi.Unwrap(ctx)
 		for _, s := range []string{"idempotency key", string(raw), c.name, r.Method, r.URL.Path} {
 			writeFramed(p.hash, s)
-			writeFramed(p.compact, s)
 		}
-		tokens := io.Writer(p.compact)
+		tokens := io.Writer(p.hash)
 		if kind := ctx.Header("Content-Type"); kind == "" || strings.Contains(kind, "json") {
-			tokens = &compact.Writer{To: p.compact}
+			tokens = &compact.Writer{To: p.hash}
 		}
-		r.Body = hashingBody{r.Body, io.MultiWriter(p.hash, tokens)}
+		r.Body = hashingBody{r.Body, tokens}
 	}
 	next(huma.WithValue(ctx, pendingKey{}, p))
 }
@@ -92,11 +92,11 @@ func (a *API) takeKey(ctx huma.Context, next func(huma.Context)) {
 // leads refuses what a standby would refuse anyway. The local operator's
 // changes are forwarded by the manager.
 func (a *API) leads(c caller) error {
-	leader, address := a.o.Backend.Leader()
-	if c.local || leader == "" || leader == a.o.Backend.Member() {
+	leader, address := a.o.Services.Cluster.Leader()
+	if c.local || leader == "" || leader == a.o.Services.Cluster.Member() {
 		return nil
 	}
-	e := futago.Errorf(futago.CodeNotLeader, "manager %s is the standby", a.o.Backend.Member()).
+	e := futago.Errorf(futago.CodeNotLeader, "manager %s is the standby", a.o.Services.Cluster.Member()).
 		WithAction("send the change to manager %s at %s", leader, address)
 	e.Leader = leader
 	return e
@@ -105,11 +105,11 @@ func (a *API) leads(c caller) error {
 // actor is who makes the change, with the proposal id. From a key, the id is
 // derived together with the whole request, so that the same key under another
 // request is another change and not a silent nothing.
-func (a *API) actor(ctx context.Context) Actor {
+func (a *API) actor(ctx context.Context) service.Actor {
 	c := callerOf(ctx)
-	actor := Actor{Name: c.name, Local: c.local}
+	actor := service.Actor{Name: c.name, Local: c.local, Admin: c.role == futago.RoleAdmin}
 	if p, ok := ctx.Value(pendingKey{}).(*pending); ok && p.hash != nil {
-		actor.Proposal = a.proposalID(ctx, p)
+		actor.Proposal = command.ID(p.hash.Sum(nil))
 		return actor
 	}
 	_, _ = rand.Read(actor.Proposal[:]) // never fails

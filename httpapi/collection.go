@@ -46,9 +46,9 @@ type shown struct {
 // write is one change through a kind's routes.
 type write struct {
 	*API
-	// to is the backend within the limits of the caller's role.
-	to   view
-	who  Actor
+	// to has the services within the limits of the caller's role.
+	to   service.Services
+	who  service.Actor
 	name string
 }
 
@@ -56,7 +56,7 @@ type lister struct {
 	doc  string
 	item reflect.Type
 	// read may return more than within selects.
-	read func(ctx context.Context, b view, within record.Range) ([]shown, error)
+	read func(ctx context.Context, b service.Services, within record.Range) ([]shown, error)
 	// option is a further query parameter, or nil. read gets its value from [optionOf].
 	option *huma.Param
 }
@@ -64,7 +64,7 @@ type lister struct {
 type getter struct {
 	doc    string
 	object reflect.Type
-	read   func(ctx context.Context, b view, name string) (shown, error)
+	read   func(ctx context.Context, b service.Services, name string) (shown, error)
 }
 
 type setter struct {
@@ -88,8 +88,8 @@ type remover struct {
 // creator registers the POST of a kind whose objects no PUT creates. See [createWith].
 type creator interface{ register(kindRoutes) }
 
-func listWith[T any](doc string, read func(context.Context, Backend) ([]T, error), nameOf func(*T) string) lister {
-	return lister{doc: doc, item: reflect.TypeFor[T](), read: func(ctx context.Context, b view, _ record.Range) ([]shown, error) {
+func listWith[T any](doc string, read func(context.Context, service.Services) ([]T, error), nameOf func(*T) string) lister {
+	return lister{doc: doc, item: reflect.TypeFor[T](), read: func(ctx context.Context, b service.Services, _ record.Range) ([]shown, error) {
 		all, err := read(ctx, b)
 		list := make([]shown, len(all))
 		for i := range all {
@@ -99,13 +99,8 @@ func listWith[T any](doc string, read func(context.Context, Backend) ([]T, error
 	}}
 }
 
-// listMethod adapts a method of Backend for listWith.
-func listMethod[T any](list func(Backend, context.Context) ([]T, error)) func(context.Context, Backend) ([]T, error) {
-	return func(ctx context.Context, b Backend) ([]T, error) { return list(b, ctx) }
-}
-
-func getWith[T any](doc string, read func(ctx context.Context, b Backend, name string) (T, error)) getter {
-	return getter{doc, reflect.TypeFor[T](), func(ctx context.Context, b view, name string) (shown, error) {
+func getWith[T any](doc string, read func(ctx context.Context, b service.Services, name string) (T, error)) getter {
+	return getter{doc, reflect.TypeFor[T](), func(ctx context.Context, b service.Services, name string) (shown, error) {
 		v, err := read(ctx, b, name)
 		return shown{value: v}, err
 	}}
@@ -143,7 +138,7 @@ func (w write) apply(ctx context.Context, k resource.Kind, c resource.Change) ([
 			return nil, err
 		}
 	}
-	return w.to.objects().ChangeObjects(ctx, service.Actor(w.who), k, c)
+	return w.to.Objects.ChangeObjects(ctx, w.who, k, c)
 }
 
 // keepExisting is the query parameter of [write.addMissing] and [createMissingToken].
@@ -151,13 +146,13 @@ const keepExisting = "keep_existing"
 
 // addMissing sets the objects of a declared kind that do not exist, and plans again if one appears meanwhile.
 func (w write) addMissing(ctx context.Context, k resource.Kind, docs []json.RawMessage) ([]resource.Object, error) {
-	resource.RequestOf(ctx).Precondition = w.o.Backend.VerifyRead
+	resource.RequestOf(ctx).Precondition = w.o.Services.Cluster.VerifyRead
 	for {
 		var missing []json.RawMessage
 		for _, doc := range docs {
 			name, err := k.Describe().NameOf(doc)
 			if err == nil {
-				_, err = w.to.objects().GetObject(ctx, k, name)
+				_, err = w.to.Objects.GetObject(ctx, k, name)
 			}
 			if futago.CodeOf(err) == futago.CodeNotFound {
 				missing = append(missing, doc)
@@ -175,16 +170,16 @@ func (w write) addMissing(ctx context.Context, k resource.Kind, docs []json.RawM
 // declared returns the collection of a kind that needs nothing but its declaration.
 func declared(k resource.Kind) collection {
 	show := func(o resource.Object) shown { return shown{o.Name, o.Revision, o.Value} }
-	list := func(ctx context.Context, b view, within record.Range) ([]shown, error) {
-		objects, err := b.objects().ListObjects(ctx, k, within)
+	list := func(ctx context.Context, b service.Services, within record.Range) ([]shown, error) {
+		objects, err := b.Objects.ListObjects(ctx, k, within)
 		list := make([]shown, len(objects))
 		for i, o := range objects {
 			list[i] = show(o)
 		}
 		return list, err
 	}
-	get := func(ctx context.Context, b view, name string) (shown, error) {
-		o, err := b.objects().GetObject(ctx, k, name)
+	get := func(ctx context.Context, b service.Services, name string) (shown, error) {
+		o, err := b.Objects.GetObject(ctx, k, name)
 		return show(o), err
 	}
 	put := func(ctx context.Context, w write, doc json.RawMessage) (shown, error) {

@@ -64,7 +64,7 @@ func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)
 			pages.ServeHTTP(w, r.WithContext(context.WithValue(ctx, visitorKey{}, visitor{c, err})))
 		})
 	}
-	a.mountPages(r.With(a.audit, byRole), console.Options{Backend: a.o.Backend, Services: a.o.Services})
+	a.mountPages(r.With(a.audit, byRole), console.Options{Services: a.o.Services})
 }
 
 // visitor is the result of authenticating and authorising a console request.
@@ -80,21 +80,21 @@ func (a *API) mountPages(r chi.Router, reads console.Options) {
 		v, _ := r.Context().Value(visitorKey{}).(visitor)
 		return v.caller, v.err
 	}
-	admitForm := func(r *http.Request, key string) (form, error) {
+	admitForm := func(r *http.Request, key string, need futago.Role) (service.Actor, error) {
 		c, err := who(r)
 		if err == nil {
-			err = allows(c, futago.RoleOperator)
+			err = allows(c, need)
 		}
 		if err == nil {
 			err = a.leads(c)
 		}
 		if err != nil {
-			return form{}, err
+			return service.Actor{}, err
 		}
-		return a.formOf(r, c, key)
+		return a.formActor(r, c, key)
 	}
 	o := console.Options{
-		Backend: reads.Backend, Services: reads.Services, Role: reads.Role,
+		Services: reads.Services, Role: reads.Role,
 		SignIn: a.auth.signIn, SignOut: a.auth.signOut, SSO: a.auth.sso,
 		Caller: func(r *http.Request) (console.Caller, error) {
 			c, err := who(r)
@@ -103,11 +103,7 @@ func (a *API) mountPages(r chi.Router, reads console.Options) {
 			}
 			return console.Caller{Name: c.name, Role: c.role, Check: c.check}, err
 		},
-		Changes: func(r *http.Request, key string) (console.Changes, error) { return admitForm(r, key) },
-		Actor: func(r *http.Request, key string) (service.Actor, error) {
-			f, err := admitForm(r, key)
-			return service.Actor(f.actor), err
-		},
+		Actor: admitForm,
 		Timeline: func(r *http.Request, q timeline.Query, zone *time.Location) (timeline.Page, error) {
 			c, err := who(r)
 			if err != nil {
@@ -123,48 +119,20 @@ func (a *API) mountPages(r chi.Router, reads console.Options) {
 	console.Mount(r.With(withPageSlot), o)
 }
 
-// form is a form that a caller has sent. It makes one change.
-type form struct {
-	b      Backend
-	caller caller
-	actor  Actor
-}
-
 // minFormKey is how long a key is that was made for a form, at least.
 const minFormKey = 20
 
-// formOf derives the proposal's id from all that was sent, as [API.actor] does.
-func (a *API) formOf(r *http.Request, c caller, key string) (form, error) {
+// formActor derives the proposal's id from all that was sent, as [API.actor] does.
+func (a *API) formActor(r *http.Request, c caller, key string) (service.Actor, error) {
 	if len(key) < minFormKey {
-		return form{}, futago.Errorf(futago.CodeInvalid, "the form has no key").WithAction("reload the page")
+		return service.Actor{}, futago.Errorf(futago.CodeInvalid, "the form has no key").WithAction("reload the page")
 	}
 	mac := hmac.New(sha256.New, a.o.SessionKey[:])
 	for _, s := range []string{"form", c.name, r.URL.Path, r.PostForm.Encode()} {
 		writeFramed(mac, s)
 	}
-	f := form{b: a.o.Backend, caller: c, actor: Actor{Name: c.name, Local: c.local}}
-	if c.custom != nil {
-		f.b = c.custom
-	}
+	actor := service.Actor{Name: c.name, Local: c.local, Admin: c.role == futago.RoleAdmin}
 	draftOf(r.Context()).Detail = formDetail(r.PostForm)
-	copy(f.actor.Proposal[:], mac.Sum(nil))
-	return f, nil
-}
-
-// StartSession implements [console.Changes].
-func (f form) StartSession(ctx context.Context, s futago.JobStart) (string, error) {
-	return f.b.StartSession(ctx, f.actor, s)
-}
-
-// OperateSession implements [console.Changes].
-func (f form) OperateSession(ctx context.Context, op futago.JobOperation) error {
-	return f.b.OperateSession(ctx, f.actor, op)
-}
-
-// OperateGroup implements [console.Changes].
-func (f form) OperateGroup(ctx context.Context, name string, w futago.GroupWord) error {
-	if err := allows(f.caller, groupOperator(name, w)); err != nil {
-		return err
-	}
-	return f.b.OperateGroup(ctx, f.actor, name, w)
+	copy(actor.Proposal[:], mac.Sum(nil))
+	return actor, nil
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/batch"
 )
 
 func TestConsole_Cluster(t *testing.T) {
@@ -81,7 +82,7 @@ func TestConsole_OperateCluster(t *testing.T) {
 // everyMinute has two schedules that are due each minute.
 type everyMinute struct{ *fake }
 
-func (everyMinute) PlanTriggers(_ context.Context, from, until time.Time) (p futago.TriggerPlan, _ error) {
+func (everyMinute) PlanTriggers(_ context.Context, from, until time.Time, _ batch.PlanLimit) (p futago.TriggerPlan, _ error) {
 	for ; from.Before(until); from = from.Add(time.Minute) {
 		p.Starts = append(p.Starts, futago.PlannedStart{At: from, Trigger: "poll", Unit: "poll"}, futago.PlannedStart{At: from, Trigger: "off", Unit: "off", Problem: hostile})
 	}

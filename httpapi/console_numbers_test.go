@@ -13,7 +13,7 @@ import (
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/site/service"
+	"github.com/futago/futago/internal/site/service/servicetest"
 	"github.com/futago/futago/internal/test/browsertest"
 )
 
@@ -24,16 +24,11 @@ type stillCluster struct {
 	services []lb.Service
 }
 
-type stillGroups struct {
-	service.Groups
-	services []lb.Service
-}
-
-func (c stillGroups) VirtualServices(context.Context, string) ([]lb.Service, error) {
+func (c *stillCluster) VirtualServices(context.Context, string) ([]lb.Service, error) {
 	return c.services, nil
 }
 
-func (stillGroups) GuestStatus(context.Context, string) ([]guest.Status, error) {
+func (*stillCluster) GuestStatus(context.Context, string) ([]guest.Status, error) {
 	return []guest.Status{{Guest: "vm", State: "running", Host: "a", Channel: "vsock", Records: 5120, Lost: 17}}, nil
 }
 
@@ -65,7 +60,7 @@ func newStillCluster(t *testing.T) *stillCluster {
 func TestConsoleClusterNumbers(t *testing.T) {
 	b, still := browsertest.New(t), newStillCluster(t)
 	api, err := httpapi.New(httpapi.Options{
-		Backend: still, Services: service.Services{Groups: stillGroups{services: still.services}},
+		Services: servicetest.Of(still),
 		Gatherer: prometheus.NewRegistry(), Version: "test", Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {

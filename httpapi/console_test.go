@@ -297,7 +297,7 @@ func TestSignInWithoutDatabase(t *testing.T) {
 	wantContains(t, string(a.body), "this member is starting</bdi>; try again in a moment")
 }
 
-// starting is a Backend without a database yet.
+// starting is a manager without a database yet.
 type starting struct{ *fake }
 
 func (starting) User(context.Context, string) (futago.User, error) {

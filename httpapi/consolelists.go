@@ -27,7 +27,7 @@ func (a *API) objectsForPage(r *http.Request, k resource.Kind) ([]json.RawMessag
 	if err != nil {
 		return nil, err
 	}
-	list, err := c.list.read(ctx, a.view(ctx), record.Range{})
+	list, err := c.list.read(ctx, a.services(ctx), record.Range{})
 	docs := make([]json.RawMessage, len(list))
 	for i := 0; err == nil && i < len(list); i++ {
 		docs[i], err = json.Marshal(list[i].value)

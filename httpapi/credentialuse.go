@@ -43,9 +43,7 @@ func (a *authenticator) checkEnd(ctx context.Context, t futago.Token) error {
 	if t.ExpiresAt.IsZero() {
 		return nil
 	}
-	if a.o.Services.Accounts != nil {
-		a.o.Services.Accounts.NoteToken(ctx, t)
-	}
+	a.o.Services.Accounts.NoteToken(ctx, t)
 	if a.o.Now().Before(t.ExpiresAt) {
 		return nil
 	}

@@ -30,7 +30,7 @@ func (a *API) diagOperations(api huma.API) {
 		Description: "The process log of this manager's host, and those of the other members. Each uses its own host's clock; " +
 			"subtract clock_offset to merge them in order.",
 	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, in *sinceInput) (*body[processlog.Report], error) {
-		r, err := a.o.Backend.Diary(ctx, a.since(in))
+		r, err := a.o.Services.Cluster.Diary(ctx, a.since(in))
 		return &body[processlog.Report]{r}, err
 	})
 	read(a, api, huma.Operation{
@@ -41,7 +41,7 @@ func (a *API) diagOperations(api huma.API) {
 	}, rest.Only(futago.RoleAdmin), func(_ context.Context, in *sinceInput) (*streamOutput, error) {
 		//nolint:contextcheck // it gets the request's own, which is not bounded in time
 		return a.download(func(ctx context.Context, begin func(context.Context, string) io.Writer) error {
-			return a.o.Backend.Diag(ctx, a.since(in), begin)
+			return a.o.Services.Cluster.Diag(ctx, a.since(in), begin)
 		}), nil
 	})
 }

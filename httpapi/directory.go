@@ -37,9 +37,6 @@ type cachedMember struct {
 
 func (a *authenticator) directoryOf(ctx context.Context, name string) (*access.Directory, access.Login, error) {
 	b := a.o.Services.Accounts
-	if b == nil {
-		return nil, access.Login{}, nil
-	}
 	d, user, err := b.Directory(ctx, name)
 	return d, access.Login{User: user, Address: access.AddressOf(name)}, err
 }

@@ -41,7 +41,7 @@ func (v *visitCounts) admit(name string, now time.Time) bool {
 }
 
 func (a *API) storedDisplay(ctx context.Context, name string) (d display.Display, revision string, _ error) {
-	o, err := a.viewFor(nil).objects().GetObject(ctx, display.Displays, name)
+	o, err := a.o.Services.Objects.GetObject(ctx, display.Displays, name)
 	if err != nil {
 		return d, "", err
 	}
@@ -52,7 +52,7 @@ func (a *API) storedDisplay(ctx context.Context, name string) (d display.Display
 // managerOrigins returns the managers' own addresses, as far as they are known.
 func (a *API) managerOrigins(ctx context.Context) []string {
 	origins := []string{}
-	status, _ := a.o.Backend.Status(ctx) // a link also works at the address by which it was asked for
+	status, _ := a.o.Services.Cluster.Status(ctx) // a link also works at the address by which it was asked for
 	for _, m := range status.Members {
 		if m.Address != "" && m.Member.Peer() != "" {
 			origins = append(origins, "https://"+m.Address)
@@ -64,7 +64,7 @@ func (a *API) managerOrigins(ctx context.Context) []string {
 // floatingOrigins returns the floating addresses that a manager holds.
 func (a *API) floatingOrigins(ctx context.Context) []string {
 	origins := []string{}
-	status, _ := a.o.Backend.Status(ctx) // the managers' own addresses work too
+	status, _ := a.o.Services.Cluster.Status(ctx) // the managers' own addresses work too
 	for _, m := range status.Members {
 		_, port, err := net.SplitHostPort(m.Address)
 		if err != nil {
@@ -149,7 +149,7 @@ func (a *API) serveDisplay(w http.ResponseWriter, r *http.Request) {
 		const policy, frames = "Content-Security-Policy", "frame-ancestors "
 		w.Header().Set(policy, strings.Replace(w.Header().Get(policy), frames+"'none'", frames+strings.Join(d.EmbedIn, " "), 1))
 	}
-	visit := &display.Visit{Display: d, Current: a.o.Backend.Ready(ctx) == nil, Managers: func() []string { return a.managerOrigins(ctx) }}
+	visit := &display.Visit{Display: d, Current: a.o.Services.Cluster.Ready(ctx) == nil, Managers: func() []string { return a.managerOrigins(ctx) }}
 	ctx = context.WithValue(ctx, displayViewKey{}, view)
 	view.console().ServeHTTP(w, r.WithContext(display.WithVisit(context.WithValue(ctx, chi.RouteCtxKey, nil), visit)))
 }

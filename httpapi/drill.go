@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // drillProbe is the nonexistent token that a drill deletes to measure the write pause.
@@ -27,8 +28,8 @@ func (a *API) drillOperation(api huma.API) {
 		OperationID: "drill", Method: http.MethodPost, Path: "/api/v1/drill", Tags: []string{"cluster"}, Summary: "Practise a failover",
 		Description: "The fault is really injected into the leader, shortly after the response, and the other manager takes over; futago drill measures that. " +
 			"The history names who ordered it. It is refused with 409 when the redundancy is not FULL, during a maintenance, and within 10 s of the last switch.",
-	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *input) (*body[futago.Drill], error) {
-		d, err := a.o.Backend.Drill(ctx, who, in.Body.Kind, in.Body.Force)
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who service.Actor, in *input) (*body[futago.Drill], error) {
+		d, err := a.o.Services.Cluster.Drill(ctx, who, in.Body.Kind, in.Body.Force)
 		return &body[futago.Drill]{d}, err
 	})
 }

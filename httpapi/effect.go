@@ -76,7 +76,7 @@ type effectReply struct {
 func (r *effectReply) Unwrap() huma.Context { return r.humaContext }
 
 func (r *effectReply) SetStatus(status int) {
-	did := r.recorder.Report.Effect // another program's Backend records none
+	did := r.recorder.Report.Effect
 	if status < http.StatusMultipleChoices && did != "" {
 		r.SetHeader(effect.Header, string(did))
 		if r.recorder.WantsFields {

@@ -88,7 +88,7 @@ func (a *API) eventOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		page, err := a.backend(ctx).Events(ctx, q)
+		page, err := a.services(ctx).Events.Events(ctx, q)
 		for i := 0; in.Before+in.After == 0 && i < len(page.Reading); i++ { // only on the first page
 			server{a}.Warn(ctx, fact.Text(page.Reading[i]))
 		}
@@ -113,7 +113,7 @@ func (a *API) eventOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		e, err := a.backend(ctx).Event(ctx, in.ID)
+		e, err := a.services(ctx).Events.Event(ctx, in.ID)
 		return &body[futago.Event]{community.Event(callerOf(ctx).role, e)}, err
 	})
 	a.streamOperation(api)

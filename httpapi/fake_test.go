@@ -23,14 +23,18 @@ import (
 	"github.com/futago/futago/internal/access/password"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/processlog"
+	"github.com/futago/futago/internal/site/service"
+	"github.com/futago/futago/internal/site/service/servicetest"
 	"github.com/futago/futago/raftfsm/command"
 )
 
 // at is when everything in these tests happens.
 var at = time.Date(2026, 11, 22, 3, 0, 0, 0, time.UTC)
 
-// fake is a Backend in memory. Functions that are set replace its own answers.
+// fake is a manager in memory. Functions that are set replace its own answers.
 type fake struct {
+	servicetest.Empty
+
 	mu        sync.Mutex
 	member    futago.MemberID
 	leader    futago.MemberID
@@ -58,7 +62,7 @@ type fake struct {
 	forecast  futago.Forecast
 	forced    bool // the last maintenance
 	done      map[command.ID]bool
-	actors    []httpapi.Actor
+	actors    []service.Actor
 	verified  int
 	subs      int           // subscriptions that were made
 	changed   chan struct{} // closed by a change
@@ -72,8 +76,6 @@ type fake struct {
 	lastQuery futago.EventQuery
 	backup    func(ctx context.Context, passphrase string, begin func(context.Context, string) io.Writer) error
 }
-
-var _ httpapi.Backend = (*fake)(nil)
 
 func newFake() *fake {
 	return &fake{
@@ -216,7 +218,7 @@ func (f *fake) add(events ...futago.Event) {
 }
 
 // propose does a change once for each id, as the log does.
-func (f *fake) propose(_ context.Context, a httpapi.Actor, do func() error) error {
+func (f *fake) propose(_ context.Context, a service.Actor, do func() error) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.actors = append(f.actors, a)
@@ -242,7 +244,7 @@ func (f *fake) IntakeSettings(context.Context) (futago.IntakeSettings, error) {
 	return f.settings, nil
 }
 
-func (f *fake) PutIntakeSettings(ctx context.Context, a httpapi.Actor, s futago.IntakeSettings) (futago.IntakeSettings, error) {
+func (f *fake) PutIntakeSettings(ctx context.Context, a service.Actor, s futago.IntakeSettings) (futago.IntakeSettings, error) {
 	if err := s.Validate(); err != nil {
 		return s, err
 	}
@@ -279,7 +281,7 @@ func (f *fake) User(_ context.Context, name string) (futago.User, error) {
 	return u, nil
 }
 
-func (f *fake) PutUser(ctx context.Context, a httpapi.Actor, u futago.User, create bool) error {
+func (f *fake) PutUser(ctx context.Context, a service.Actor, u futago.User, create bool) error {
 	return f.propose(ctx, a, func() error {
 		if _, ok := f.users[u.Name]; ok && create {
 			return futago.Errorf(futago.CodeConflict, "user %q exists already", u.Name)
@@ -289,7 +291,7 @@ func (f *fake) PutUser(ctx context.Context, a httpapi.Actor, u futago.User, crea
 	})
 }
 
-func (f *fake) DeleteUser(ctx context.Context, a httpapi.Actor, name string) error {
+func (f *fake) DeleteUser(ctx context.Context, a service.Actor, name string) error {
 	return f.propose(ctx, a, func() error {
 		if _, ok := f.users[name]; !ok {
 			return futago.Errorf(futago.CodeNotFound, "user %q does not exist", name)
@@ -320,7 +322,7 @@ func (f *fake) Token(_ context.Context, id string) (futago.Token, error) {
 	return t, nil
 }
 
-func (f *fake) PutToken(ctx context.Context, a httpapi.Actor, t futago.Token) error {
+func (f *fake) PutToken(ctx context.Context, a service.Actor, t futago.Token) error {
 	return f.propose(ctx, a, func() error {
 		t.CreatedBy = a.Name
 		f.tokens[t.ID] = t
@@ -328,7 +330,7 @@ func (f *fake) PutToken(ctx context.Context, a httpapi.Actor, t futago.Token) er
 	})
 }
 
-func (f *fake) DeleteToken(ctx context.Context, a httpapi.Actor, id string) error {
+func (f *fake) DeleteToken(ctx context.Context, a service.Actor, id string) error {
 	return f.propose(ctx, a, func() error {
 		if _, ok := f.tokens[id]; !ok {
 			return futago.Errorf(futago.CodeNotFound, "token %q does not exist", id)
@@ -345,14 +347,14 @@ func (f *fake) IssueJoinToken(_ context.Context, m futago.MemberID, ttl time.Dur
 	return fmt.Sprintf("join-%s-%s", m, ttl), nil
 }
 
-func (f *fake) SwitchLeader(ctx context.Context, a httpapi.Actor) error {
+func (f *fake) SwitchLeader(ctx context.Context, a service.Actor) error {
 	return f.propose(ctx, a, func() error {
 		f.leader = f.leader.Peer()
 		return nil
 	})
 }
 
-func (f *fake) Drill(ctx context.Context, a httpapi.Actor, kind futago.DrillKind, force bool) (futago.Drill, error) {
+func (f *fake) Drill(ctx context.Context, a service.Actor, kind futago.DrillKind, force bool) (futago.Drill, error) {
 	d := futago.Drill{Kind: kind, Leader: f.leader, Term: 7, Promise: futago.Duration(300 * time.Millisecond)}
 	return d, f.propose(ctx, a, func() error {
 		if f.status.Redundancy != futago.RedundancyFull && !force {
@@ -436,10 +438,10 @@ func newServer(t *testing.T) *server {
 	return serve(t, newFake())
 }
 
-func newAPI(t testing.TB, f httpapi.Backend, now func() time.Time) *httpapi.API {
+func newAPI(t testing.TB, f servicetest.All, now func() time.Time) *httpapi.API {
 	t.Helper()
 	api, err := httpapi.New(httpapi.Options{
-		Backend: f, Gatherer: prometheus.NewRegistry(), SessionKey: [32]byte{1, 2, 3}, Version: "test",
+		Services: servicetest.Of(f), Gatherer: prometheus.NewRegistry(), SessionKey: [32]byte{1, 2, 3}, Version: "test",
 		Join:   http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "joined") }),
 		Logger: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelError + 1})), Now: now,
 	})
@@ -468,7 +470,7 @@ func serveBackend(t *testing.T, b panicking) *server {
 	return serveAs(t, b.fake, b)
 }
 
-func serveAs(t *testing.T, f *fake, b httpapi.Backend) *server {
+func serveAs(t *testing.T, f *fake, b servicetest.All) *server {
 	t.Helper()
 	s := &server{fake: f, tokens: map[futago.Role]string{}, clock: &clock{now: at}}
 	s.api = newAPI(t, b, s.clock.Now)
@@ -494,4 +496,10 @@ func serveAs(t *testing.T, f *fake, b httpapi.Backend) *server {
 		s.api.Held().Wait()
 	})
 	return s
+}
+
+func (f *fake) FindTokens(limit int, matches func(*futago.Token) bool) ([]futago.Token, error) {
+	all, err := f.Tokens(context.Background())
+	all = slices.DeleteFunc(all, func(t futago.Token) bool { return !matches(&t) })
+	return all[:min(limit, len(all))], err
 }

@@ -22,16 +22,13 @@ func forwardParameter() *huma.Param {
 	return &huma.Param{
 		Name: forwardHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeBoolean},
 		Description: "With true a standby forwards the request to the leader, and with false it returns 421. " +
-			"The default is true for changes, except from Go's standard HTTP client.",
+			"The default is true for changes.",
 	}
 }
 
 func wantsForwarding(r *http.Request) bool {
-	if choice, err := strconv.ParseBool(r.Header.Get(forwardHeader)); err == nil {
-		return choice
-	}
-	// The first release's client finds the leader by 421, and can only be recognised by this.
-	return !strings.HasPrefix(r.UserAgent(), "Go-http-client/") || r.Header.Get("Accept") != ""
+	choice, err := strconv.ParseBool(r.Header.Get(forwardHeader))
+	return choice || err != nil
 }
 
 // forwardsUnasked reports whether the request is a change whose client leaves it to the managers to
@@ -42,7 +39,7 @@ func forwardsUnasked(ctx context.Context) bool {
 		return false
 	}
 	r, _ := humachi.Unwrap(x)
-	return r.Method != http.MethodGet && r.Header.Get(forwardHeader) == "" && wantsForwarding(r)
+	return r.Method != http.MethodGet && r.Header.Get(forwardHeader) == ""
 }
 
 // needsLeader reports whether even the local operator's change must be relayed. Raft forwards
@@ -67,7 +64,7 @@ func (a *API) forwarded(ctx huma.Context) bool {
 		return false
 	}
 	b := a.o.Services.Cluster
-	if b != nil && (wantsForwarding(r) || c.local && r.Header.Get(forwardHeader) == "") {
+	if wantsForwarding(r) {
 		if failure := b.ForwardChange(ctx.Context(), w, r, c.local); futago.CodeOf(failure) != futago.CodeIncompatible {
 			err, draftOf(ctx.Context()).skip = failure, failure == nil
 		}
@@ -82,7 +79,7 @@ func (a *API) forwarded(ctx huma.Context) bool {
 func (a *API) forwardStrongRead(ctx huma.Context, next func(huma.Context)) {
 	r, w := humachi.Unwrap(ctx)
 	b := a.o.Services.Cluster
-	if asked, _ := strconv.ParseBool(r.Header.Get(forwardHeader)); !asked || b == nil || ctx.Query("consistency") != "strong" || a.leads(caller{}) == nil {
+	if asked, _ := strconv.ParseBool(r.Header.Get(forwardHeader)); !asked || ctx.Query("consistency") != "strong" || a.leads(caller{}) == nil {
 		next(ctx)
 		return
 	}
@@ -98,7 +95,7 @@ func (a *API) forwardStrongRead(ctx huma.Context, next func(huma.Context)) {
 // leader has answered it, or else why it could not.
 func (a *API) forwardForm(w http.ResponseWriter, r *http.Request, c caller) (answered bool, err error) {
 	b := a.o.Services.Cluster
-	if b == nil || r.Method != http.MethodPost || !wantsForwarding(r) {
+	if r.Method != http.MethodPost || !wantsForwarding(r) {
 		return false, nil
 	}
 	standby := a.leads(c)

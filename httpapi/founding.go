@@ -24,9 +24,6 @@ func needsFounding(op *huma.Operation, mode rest.Mode) bool {
 // afterFounding delays a handler until this manager has the cluster's initial state.
 func (a *API) afterFounding(f handler) handler {
 	cluster := a.o.Services.Cluster
-	if cluster == nil {
-		return f
-	}
 	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
 		if err := cluster.AwaitFounding(ctx); err != nil {
 			return reflect.Value{}, err

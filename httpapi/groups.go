@@ -9,22 +9,8 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/failover/mirror"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
-
-// GroupBackend is what the API needs of the manager for failover groups.
-type GroupBackend interface {
-	// Groups are in the order of their names, the managers' own before all.
-	Groups(ctx context.Context) ([]futago.GroupStatus, error)
-	Group(ctx context.Context, name string) (futago.Group, error)
-	// PutGroup creates a group or replaces one; the revision is as with PutJobUnit.
-	PutGroup(ctx context.Context, a Actor, g futago.Group) error
-	DeleteGroup(ctx context.Context, a Actor, name string) error
-	// OperateGroup returns once the word is taken, and not when it has been followed.
-	OperateGroup(ctx context.Context, a Actor, name string, w futago.GroupWord) error
-	// GroupHosts are both managers' hosts, and then the nodes of pairs.
-	GroupHosts(ctx context.Context) ([]futago.GroupHostState, error)
-	OperateGroupHost(ctx context.Context, a Actor, h futago.MemberID, w futago.GroupHostWord) error
-}
 
 const (
 	groupsPath     = "/api/v1/groups"
@@ -42,15 +28,15 @@ func (a *API) groupOperations(api huma.API) {
 		OperationID: "operate-group", Method: http.MethodPost, Path: groupsPath + "/{name}/operations", Tags: tags, Summary: "Start, stop or move a group, or clear its failures",
 		Description: "The operation is asynchronous: the group's state shows its progress. 409 means that there is nothing to do. " +
 			"The managers' built-in group can only be moved; that transfers leadership, and needs the role " + string(futago.GroupOperator(futago.ManagersGroup)) + ".",
-	}, rest.Operates("groups"), func(ctx context.Context, who Actor, in *struct {
+	}, rest.Operates("groups"), func(ctx context.Context, who service.Actor, in *struct {
 		GroupName
 		Body futago.GroupWord
 	},
 	) (*nothing, error) {
-		if err := allows(callerOf(ctx), groupOperator(in.Name, in.Body)); err != nil {
+		if err := allows(callerOf(ctx), rest.GroupOperator(in.Name, in.Body)); err != nil {
 			return nil, err
 		}
-		return nil, a.backend(ctx).OperateGroup(ctx, who, in.Name, in.Body)
+		return nil, a.services(ctx).Groups.OperateGroup(ctx, who, in.Name, in.Body)
 	})
 	read(a, api, huma.Operation{
 		OperationID: "list-group-hosts", Path: groupHostsPath, Tags: tags, Summary: "The hosts that may run groups", Description: "Both managers' hosts and the nodes of pairs, with whether they are barred.",
@@ -58,27 +44,19 @@ func (a *API) groupOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		list, err := a.backend(ctx).GroupHosts(ctx)
+		list, err := a.services(ctx).Groups.GroupHosts(ctx)
 		return &body[[]futago.GroupHostState]{orEmpty(list)}, err
 	})
 	change(a, api, huma.Operation{
 		OperationID: "put-group-host", Method: http.MethodPut, Path: groupHostsPath + "/{host}", Tags: tags, Summary: "Allow a host to run groups, or bar it",
 		Description: "The groups of a barred host move to the other host, if that can run them.",
-	}, rest.Operates("groups"), func(ctx context.Context, who Actor, in *struct {
+	}, rest.Operates("groups"), func(ctx context.Context, who service.Actor, in *struct {
 		Host string `path:"host" maxLength:"64" pattern:"^([^w]|..+)$" patternDescription:"a, b or a node of a pair" doc:"a, b or a node of a pair."`
 		Body futago.GroupHostWord
 	},
 	) (*nothing, error) {
-		return nil, a.backend(ctx).OperateGroupHost(ctx, who, futago.MemberID(in.Host), in.Body)
+		return nil, a.services(ctx).Groups.OperateGroupHost(ctx, who, futago.MemberID(in.Host), in.Body)
 	})
-}
-
-// groupOperator is the role that an operation needs. Only an admin may give up data.
-func groupOperator(group string, w futago.GroupWord) futago.Role {
-	if w.Verb == mirror.AcceptLoss {
-		return futago.RoleAdmin
-	}
-	return futago.GroupOperator(group)
 }
 
 type (

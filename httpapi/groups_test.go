@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // fakeGroups are the failover groups of a fake.
@@ -38,21 +38,22 @@ func (f *fake) Group(_ context.Context, name string) (futago.Group, error) {
 	return futago.Group{}, futago.Errorf(futago.CodeNotFound, "group %q does not exist", name)
 }
 
-func (f *fake) PutGroup(ctx context.Context, a httpapi.Actor, g futago.Group) error {
+func (f *fake) SetGroups(ctx context.Context, a service.Actor, list []futago.Group) error {
+	g := list[0]
 	return f.propose(ctx, a, func() error {
 		f.groups.list = append(f.groups.list, futago.GroupStatus{Group: g, State: futago.GroupState{Group: g.Name, Wanted: true, Host: futago.MemberA, Since: at}})
 		return nil
 	})
 }
 
-func (f *fake) DeleteGroup(ctx context.Context, a httpapi.Actor, name string) error {
+func (f *fake) DeleteGroup(ctx context.Context, a service.Actor, name string) error {
 	if _, err := f.Group(ctx, name); err != nil {
 		return err
 	}
 	return f.propose(ctx, a, func() error { f.groups.list = nil; return nil })
 }
 
-func (f *fake) OperateGroup(ctx context.Context, a httpapi.Actor, name string, w futago.GroupWord) error {
+func (f *fake) OperateGroup(ctx context.Context, a service.Actor, name string, w futago.GroupWord) error {
 	if _, err := f.Group(ctx, name); err != nil {
 		return err
 	}
@@ -68,7 +69,7 @@ func (f *fake) GroupHosts(context.Context) ([]futago.GroupHostState, error) {
 	return slices.Clone(f.groups.hosts), nil
 }
 
-func (f *fake) OperateGroupHost(ctx context.Context, a httpapi.Actor, h futago.MemberID, w futago.GroupHostWord) error {
+func (f *fake) OperateGroupHost(ctx context.Context, a service.Actor, h futago.MemberID, w futago.GroupHostWord) error {
 	return f.propose(ctx, a, func() error {
 		f.groups.hosts = []futago.GroupHostState{{Host: h, Barred: w.Barred, Why: w.Why, By: a.Name}}
 		return nil

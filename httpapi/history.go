@@ -26,7 +26,7 @@ func (a *API) historyOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		list, err := a.o.Backend.Switches(ctx, in.Before, in.Limit)
+		list, err := a.o.Services.Cluster.Switches(ctx, in.Before, in.Limit)
 		if list == nil {
 			list = []futago.Switch{}
 		}
@@ -45,14 +45,14 @@ func (a *API) historyOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		s, err := a.o.Backend.Switch(ctx, in.Term)
+		s, err := a.o.Services.Cluster.Switch(ctx, in.Term)
 		return &body[futago.Switch]{s}, err
 	})
 	read(a, api, huma.Operation{
 		OperationID: "what-if", Path: "/api/v1/what-if", Tags: []string{"status"}, Summary: "Predict the effect of each possible fault",
 		Description: "One outcome for each part that can fail, the worst first, and after each those of a second fault. It asks the members, within about a second.",
 	}, rest.Reads("status"), func(ctx context.Context, _ *struct{}) (*body[futago.Forecast], error) {
-		f, err := a.o.Backend.WhatIf(ctx)
+		f, err := a.o.Services.Cluster.WhatIf(ctx)
 		return &body[futago.Forecast]{f}, err
 	})
 }

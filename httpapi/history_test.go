@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 func (f *fake) Switches(_ context.Context, before uint64, limit int) (out []futago.Switch, err error) {
@@ -44,7 +44,7 @@ func (f *fake) WhatIf(context.Context) (futago.Forecast, error) {
 	return f.forecast, f.statusErr
 }
 
-func (f *fake) PutMaintenance(ctx context.Context, a httpapi.Actor, m futago.Maintenance, force bool) (futago.Maintenance, error) {
+func (f *fake) PutMaintenance(ctx context.Context, a service.Actor, m futago.Maintenance, force bool) (futago.Maintenance, error) {
 	m.By = a.Name
 	return m, f.propose(ctx, a, func() error {
 		f.status.Maintenance, f.forced = []futago.Maintenance{m}, force
@@ -52,7 +52,7 @@ func (f *fake) PutMaintenance(ctx context.Context, a httpapi.Actor, m futago.Mai
 	})
 }
 
-func (f *fake) EndMaintenance(ctx context.Context, a httpapi.Actor, m futago.MemberID) error {
+func (f *fake) EndMaintenance(ctx context.Context, a service.Actor, m futago.MemberID) error {
 	return f.propose(ctx, a, func() error {
 		if _, ok := f.status.InMaintenance(m); !ok {
 			return futago.Errorf(futago.CodeNotFound, "manager %s is not in maintenance", m)

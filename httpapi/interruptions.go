@@ -13,9 +13,9 @@ import (
 // function warns of them, unless the change has failed.
 func (a *API) noteInterruptions(ctx context.Context, leaving futago.MemberID) (warn func(error)) {
 	var runs []string
-	leader, _ := a.o.Backend.Leader()
-	service := a.view(ctx).services.Agents
-	if service != nil && leader == leaving {
+	leader, _ := a.o.Services.Cluster.Leader()
+	service := a.services(ctx).Agents
+	if leader == leaving {
 		var err error
 		if runs, err = service.AttachedRuns(ctx); err != nil {
 			a.log.Warn("cannot list the runs over SSH", "err", err)

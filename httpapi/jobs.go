@@ -12,31 +12,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// JobBackend is what the API needs of the manager for jobs and their sessions.
-type JobBackend interface {
-	// JobUnits are in the order of their ids.
-	JobUnits(ctx context.Context) ([]futago.JobUnitHead, error)
-	JobUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, error)
-	// PutJobUnit creates a unit or replaces one. Revision is that of the unit which the
-	// caller read, and CodeConflict says that it changed since; 0 replaces any. Doubts are
-	// what would keep its jobs from running now.
-	PutJobUnit(ctx context.Context, a Actor, u futago.JobUnit) (doubts []string, err error)
-	DeleteJobUnit(ctx context.Context, a Actor, id futago.JobID) error
-	// PlanJobs tells what a session that starts at a time would do.
-	PlanJobs(ctx context.Context, s futago.JobStart, at time.Time) ([]futago.JobStep, error)
-
-	// JobQueues are in the order of their names.
-	JobQueues(ctx context.Context) ([]futago.JobQueue, error)
-	PutJobQueue(ctx context.Context, a Actor, q futago.JobQueue) error
-	DeleteJobQueue(ctx context.Context, a Actor, name string) error
-
-	Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error)
-	Session(ctx context.Context, id string) (futago.SessionDetail, error)
-	StartSession(ctx context.Context, a Actor, s futago.JobStart) (id string, err error)
-	// OperateSession does what a person asks; By is filled in.
-	OperateSession(ctx context.Context, a Actor, op futago.JobOperation) error
-}
-
 const jobsPath = "/api/v1/jobs"
 
 // maxUnitBytes bounds a unit: it stands in an entry of the log, and in each session of it.
@@ -88,7 +63,7 @@ func (a *API) planOperation(api huma.API) {
 			}
 			given[name] = value
 		}
-		steps, err := a.backend(ctx).PlanJobs(ctx, futago.JobStart{Unit: in.ID, Job: in.Job, Variables: given}, at)
+		steps, err := a.services(ctx).Jobs.PlanJobs(ctx, futago.JobStart{Unit: in.ID, Job: in.Job, Variables: given}, at)
 		return &body[[]futago.JobStep]{orEmpty(steps)}, err
 	})
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // fakeJobs is what the backend was asked for about jobs.
@@ -32,7 +34,7 @@ type fakeJobs struct {
 	changes  uint64
 }
 
-// work counts as [httpapi.Backend] says, and tells subscribers.
+// work counts as [service.Runs] says, and tells subscribers.
 func (f *fake) work(change func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -68,14 +70,15 @@ func (f *fake) JobUnit(_ context.Context, id futago.JobID) (futago.JobUnit, erro
 	return futago.JobUnit{}, futago.Errorf(futago.CodeNotFound, "unit %q does not exist", id)
 }
 
-func (f *fake) PutJobUnit(ctx context.Context, a httpapi.Actor, u futago.JobUnit) ([]string, error) {
+func (f *fake) SetJobUnits(ctx context.Context, a service.Actor, list []futago.JobUnit) ([]string, error) {
+	u := list[0]
 	if err := u.Validate(); err != nil {
 		return nil, err
 	}
 	return []string{"no agent"}, f.propose(ctx, a, func() error { f.jobs.units = append(f.jobs.units, u); return nil })
 }
 
-func (f *fake) DeleteJobUnit(ctx context.Context, a httpapi.Actor, _ futago.JobID) error {
+func (f *fake) DeleteJobUnit(ctx context.Context, a service.Actor, _ futago.JobID) error {
 	return f.propose(ctx, a, func() error { f.jobs.units = nil; return nil })
 }
 
@@ -92,11 +95,11 @@ func (f *fake) JobQueues(context.Context) ([]futago.JobQueue, error) {
 	return f.jobs.queues, nil
 }
 
-func (f *fake) PutJobQueue(ctx context.Context, a httpapi.Actor, q futago.JobQueue) error {
+func (f *fake) PutJobQueue(ctx context.Context, a service.Actor, q futago.JobQueue) error {
 	return f.propose(ctx, a, func() error { f.jobs.queues = append(f.jobs.queues, q); return nil })
 }
 
-func (f *fake) DeleteJobQueue(ctx context.Context, a httpapi.Actor, _ string) error {
+func (f *fake) DeleteJobQueue(ctx context.Context, a service.Actor, _ string) error {
 	return f.propose(ctx, a, func() error { f.jobs.queues = nil; return nil })
 }
 
@@ -135,15 +138,16 @@ func (f *fake) Session(_ context.Context, id string) (s futago.SessionDetail, er
 	return s, nil
 }
 
-func (f *fake) StartSession(ctx context.Context, a httpapi.Actor, s futago.JobStart) (string, error) {
+func (f *fake) StartDays(ctx context.Context, a service.Actor, req batch.BusinessDays) (out batch.StartedDays, _ error) {
 	if f.jobs.startErr != nil {
-		return "", f.jobs.startErr
+		return out, f.jobs.startErr
 	}
-	return "s1", f.propose(ctx, a, func() error { f.jobs.started = append(f.jobs.started, s); return nil })
+	out.Days = []batch.StartedDay{{Session: "s1"}}
+	return out, f.propose(ctx, a, func() error { f.jobs.started = append(f.jobs.started, req.JobStart); return nil })
 }
 
-func (f *fake) OperateSession(ctx context.Context, a httpapi.Actor, op futago.JobOperation) error {
-	return f.propose(ctx, a, func() error { f.jobs.asked = append(f.jobs.asked, op); return nil })
+func (f *fake) OperateSession(ctx context.Context, a service.Actor, op futago.JobOperation) (string, error) {
+	return op.Session, f.propose(ctx, a, func() error { f.jobs.asked = append(f.jobs.asked, op); return nil })
 }
 
 const unitBody = `{"id":"nightly","jobs":[{"id":"a","on":"{{WHERE}}","run":{"command":"x"}},{"id":"net","jobs":[{"id":"b","on":"db","run":{"command":"x"},"when":{"unit":"daily"}}]}],

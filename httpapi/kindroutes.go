@@ -22,6 +22,7 @@ import (
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/service"
 )
 
 const maxNameLength = 64
@@ -36,7 +37,7 @@ type kindRoutes struct {
 }
 
 func collectionFor(k resource.Kind) collection {
-	c, isReleased := released[k]
+	c, isReleased := ownCollections[k]
 	if !isReleased {
 		return declared(k)
 	}
@@ -198,7 +199,7 @@ func (r kindRoutes) registerList() {
 		if in.Limit > 0 {
 			within.Limit = in.Limit + 1
 		}
-		list, err := r.list.read(ctx, r.a.view(ctx), within)
+		list, err := r.list.read(ctx, r.a.services(ctx), within)
 		if within != (record.Range{}) {
 			list = slices.DeleteFunc(list, func(s shown) bool { return s.name <= in.After })
 			slices.SortFunc(list, func(x, y shown) int { return strings.Compare(x.name, y.name) })
@@ -254,7 +255,7 @@ func (r kindRoutes) registerGet() {
 		if err := r.a.verify(ctx, *in); err != nil {
 			return nil, err
 		}
-		o, err := r.get.read(ctx, r.a.view(ctx), name)
+		o, err := r.get.read(ctx, r.a.services(ctx), name)
 		if err != nil {
 			return nil, err
 		}
@@ -289,7 +290,7 @@ func (r kindRoutes) registerPut() {
 func (r kindRoutes) registerSetter(op huma.Operation, set func(context.Context, write, json.RawMessage) (shown, error)) {
 	op.Middlewares = append(op.Middlewares, ignoreReadOnly(r.put.request))
 	r.addLenience(&op, r.put.request)
-	put := func(ctx context.Context, who Actor, in *body[json.RawMessage]) (*objectOutput, error) {
+	put := func(ctx context.Context, who service.Actor, in *body[json.RawMessage]) (*objectOutput, error) {
 		name, err := r.nameOf(ctx)
 		if err != nil {
 			return nil, err
@@ -297,14 +298,14 @@ func (r kindRoutes) registerSetter(op huma.Operation, set func(context.Context, 
 		if err := r.checkName(name, in.Body); err != nil {
 			return nil, err
 		}
-		reply, err := set(ctx, write{r.a, r.a.view(ctx), who, name}, in.Body)
+		reply, err := set(ctx, write{r.a, r.a.services(ctx), who, name}, in.Body)
 		return reply.output(), err
 	}
 	if r.put.reply != nil {
 		change(r.a, r.api, op, r.writers, put)
 		return
 	}
-	change(r.a, r.api, op, r.writers, func(ctx context.Context, who Actor, in *body[json.RawMessage]) (*nothing, error) {
+	change(r.a, r.api, op, r.writers, func(ctx context.Context, who service.Actor, in *body[json.RawMessage]) (*nothing, error) {
 		_, err := put(ctx, who, in)
 		return nil, err
 	})
@@ -319,11 +320,11 @@ func (r kindRoutes) registerPutMany() {
 	schema := op.RequestBody.Content["application/json"].Schema
 	schema.MinItems, schema.MaxItems = new(1), new(record.MaxWrites)
 	schema.PrecomputeMessages()
-	change(r.a, r.api, op, r.writers, func(ctx context.Context, who Actor, in *body[json.RawMessage]) (*body[any], error) {
+	change(r.a, r.api, op, r.writers, func(ctx context.Context, who service.Actor, in *body[json.RawMessage]) (*body[any], error) {
 		if !bytes.HasPrefix(in.Body, []byte("[")) { // the schema of a list allows null
 			return nil, fieldProblem("body", "expected array")
 		}
-		reply, err := s.write(ctx, write{API: r.a, to: r.a.view(ctx), who: who}, in.Body)
+		reply, err := s.write(ctx, write{API: r.a, to: r.a.services(ctx), who: who}, in.Body)
 		return &body[any]{reply.value}, err
 	})
 }
@@ -351,8 +352,8 @@ func (c creation[T, R]) register(r kindRoutes) {
 	op.DefaultStatus = http.StatusCreated
 	r.addOption(&op, c.option)
 	r.addLenience(&op, reflect.TypeFor[T]())
-	change(r.a, r.api, op, r.writers, func(ctx context.Context, who Actor, in *body[T]) (*createdOutput[R], error) {
-		name, reply, err := c.write(ctx, write{API: r.a, to: r.a.view(ctx), who: who}, in.Body)
+	change(r.a, r.api, op, r.writers, func(ctx context.Context, who service.Actor, in *body[T]) (*createdOutput[R], error) {
+		name, reply, err := c.write(ctx, write{API: r.a, to: r.a.services(ctx), who: who}, in.Body)
 		recorder := effect.RecorderOf(ctx)
 		if recorder.Report.Effect == effect.Unchanged {
 			return &createdOutput[R]{Status: http.StatusOK, Body: reply}, err
@@ -371,11 +372,11 @@ func (c creation[T, R]) register(r kindRoutes) {
 func (r kindRoutes) registerRemove() {
 	op := r.onOne("delete-"+r.noun, http.MethodDelete, "Remove", r.remove.doc, nil, nil)
 	r.addOption(&op, r.remove.option)
-	change(r.a, r.api, op, r.writers, func(ctx context.Context, who Actor, _ *struct{}) (*nothing, error) {
+	change(r.a, r.api, op, r.writers, func(ctx context.Context, who service.Actor, _ *struct{}) (*nothing, error) {
 		name, err := r.nameOf(ctx)
 		if err != nil {
 			return nil, err
 		}
-		return nil, r.remove.write(ctx, write{r.a, r.a.view(ctx), who, name})
+		return nil, r.remove.write(ctx, write{r.a, r.a.services(ctx), who, name})
 	})
 }

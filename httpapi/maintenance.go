@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // NewMaintenance is the body that begins or changes a maintenance.
@@ -34,16 +35,16 @@ func (a *API) maintenanceOperations(api huma.API) {
 			"The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. " +
 			"It is refused while the other manager is in maintenance. For a node of a pair, it moves the failover groups, and withholds the node's own alerts. " +
 			"The response does not wait for the groups: repeat a GET of this path until evacuation.empty is true.",
-	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *putInput) (*body[groupdef.MaintenanceStatus], error) {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who service.Actor, in *putInput) (*body[groupdef.MaintenanceStatus], error) {
 		warn := a.noteInterruptions(ctx, futago.MemberID(in.Member))
-		m, err := a.o.Backend.PutMaintenance(ctx, who, futago.Maintenance{
+		m, err := a.o.Services.Cluster.PutMaintenance(ctx, who, futago.Maintenance{
 			Member: futago.MemberID(in.Member), Until: in.Body.Until, Reason: in.Body.Reason,
 		}, in.Body.Force)
 		warn(err)
 		if err != nil {
 			return nil, err
 		}
-		st, err := a.o.Backend.Status(ctx)
+		st, err := a.o.Services.Cluster.Status(ctx)
 		if err != nil { // the maintenance has begun all the same
 			return &body[groupdef.MaintenanceStatus]{withUnknownGroups(m, err)}, nil
 		}
@@ -66,18 +67,18 @@ func (a *API) maintenanceOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "end-maintenance", Method: http.MethodDelete, Path: path, Tags: tags, Summary: "End a manager's maintenance",
 		Description: "Its absence is reported again. It does not take leadership back.",
-	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *struct {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who service.Actor, in *struct {
 		Member string `path:"member" maxLength:"64" pattern:"^([^w]|..+)$" patternDescription:"a, b or a node of a pair" doc:"a, b or a node of a pair."`
 	},
 	) (*nothing, error) {
-		return nil, a.o.Backend.EndMaintenance(ctx, who, futago.MemberID(in.Member))
+		return nil, a.o.Services.Cluster.EndMaintenance(ctx, who, futago.MemberID(in.Member))
 	})
 }
 
 // maintenanceOf returns the current maintenance of a manager's host or a pair's node.
 func (a *API) maintenanceOf(ctx context.Context, host futago.MemberID) (status groupdef.MaintenanceStatus, _ error) {
-	st, errStatus := a.o.Backend.Status(ctx)
-	hosts, errHosts := a.backend(ctx).GroupHosts(ctx)
+	st, errStatus := a.o.Services.Cluster.Status(ctx)
+	hosts, errHosts := a.services(ctx).Groups.GroupHosts(ctx)
 	if err := cmp.Or(errStatus, errHosts); err != nil {
 		return status, err
 	}
@@ -91,7 +92,7 @@ func (a *API) maintenanceOf(ctx context.Context, host futago.MemberID) (status g
 
 // withEvacuation adds to a maintenance whether the groups have left its host.
 func (a *API) withEvacuation(ctx context.Context, m futago.Maintenance, st *futago.ClusterStatus) groupdef.MaintenanceStatus {
-	list, err := a.backend(ctx).Groups(ctx)
+	list, err := a.services(ctx).Groups.Groups(ctx)
 	if err != nil {
 		return withUnknownGroups(m, err)
 	}

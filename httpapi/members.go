@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/mergepatch"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/service"
 )
 
 func scopePatcher() patcher {
@@ -35,8 +36,8 @@ func (a *API) memberOperations(api huma.API) {
 	}
 	register := func(op huma.Operation, member bool) {
 		op.Path, op.Tags = scopesPath+"/{id}/nodes/{node}", []string{"repository"}
-		change(a, api, op, rest.Writes("nodes"), func(ctx context.Context, who Actor, in *input) (*body[Imported], error) {
-			return setMember(ctx, write{a, a.view(ctx), who, in.ID}, futago.FacilityID(in.Node), member)
+		change(a, api, op, rest.Writes("nodes"), func(ctx context.Context, who service.Actor, in *input) (*body[Imported], error) {
+			return setMember(ctx, write{a, a.services(ctx), who, in.ID}, futago.FacilityID(in.Node), member)
 		})
 	}
 	register(huma.Operation{

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // nodeAddition is a new node with what it needs.
@@ -29,10 +30,7 @@ func (a *API) nodeAdditionOperation(api huma.API) {
 		Description: "Creates the node, those of its scopes that do not exist, and the silence: all or none. If the node exists, the response is 412.",
 	}
 	errorsOf(&op, http.StatusPreconditionFailed)
-	change(a, api, op, rest.Writes("nodes"), func(ctx context.Context, who Actor, in *rest.Body[nodeAddition]) (*body[Imported], error) {
-		if a.o.Services.Objects == nil {
-			return nil, rest.ErrUnsupported
-		}
+	change(a, api, op, rest.Writes("nodes"), func(ctx context.Context, who service.Actor, in *rest.Body[nodeAddition]) (*body[Imported], error) {
 		request := resource.RequestOf(ctx)
 		if in.Body.ExpectsAgent {
 			request.ExpectedAgents = []futago.FacilityID{in.Body.Node.ID}
@@ -45,7 +43,7 @@ func (a *API) nodeAdditionOperation(api huma.API) {
 			request.Along = []resource.Objects{{Kind: alert.Silences, Set: []json.RawMessage{doc}}}
 		}
 		return a.edit(ctx, who, func(e *node.Edit) error {
-			x, err := a.o.Backend.Repository(ctx)
+			x, err := a.o.Services.Nodes.Repository(ctx)
 			if err != nil {
 				return err
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/mergepatch"
+	"github.com/futago/futago/internal/site/service"
 )
 
 const (
@@ -41,14 +42,6 @@ type FacilityPath struct {
 	ID string `path:"id" maxLength:"64"`
 }
 
-// templateOwners returns the templates of nodes. Another program's Backend has none.
-func (v view) templateOwners(ctx context.Context) (templates.Survey, error) {
-	if v.services.Monitors == nil {
-		return templates.Survey{}, nil
-	}
-	return v.services.Monitors.TemplateOwners(ctx)
-}
-
 // patchTemplates makes a patched node name its templates only if the patch does. There, null drops them all.
 func patchTemplates(merged, patch mergepatch.Object) {
 	const field = "templates"
@@ -67,8 +60,8 @@ func viewOfNode(x *node.Index, owners templates.Survey, n futago.Node) NodeView 
 }
 
 // findNode returns a node with masked secrets, and as it is stored.
-func findNode(ctx context.Context, b view, id string) (masked, stored NodeView, _ error) {
-	x, err := b.Repository(ctx)
+func findNode(ctx context.Context, b service.Services, id string) (masked, stored NodeView, _ error) {
+	x, err := b.Nodes.Repository(ctx)
 	if err != nil {
 		return masked, stored, err
 	}
@@ -76,24 +69,24 @@ func findNode(ctx context.Context, b view, id string) (masked, stored NodeView, 
 	if !ok {
 		return masked, stored, futago.Errorf(futago.CodeNotFound, "node %q does not exist", id).WithAction("see futago nodes")
 	}
-	owners, err := b.templateOwners(ctx)
+	owners, err := b.Monitors.TemplateOwners(ctx)
 	masked = viewOfNode(x, owners, n)
 	n.Templates = masked.Templates
 	return masked, NodeView{n, masked.Scopes}, err
 }
 
-func getNode(ctx context.Context, b view, id string) (shown, error) {
+func getNode(ctx context.Context, b service.Services, id string) (shown, error) {
 	masked, _, err := findNode(ctx, b, id)
 	if err != nil || !flagOf(ctx, declarative) {
 		return shown{value: masked}, err
 	}
-	owners, err := b.templateOwners(ctx)
+	owners, err := b.Monitors.TemplateOwners(ctx)
 	owners.WithoutParts(&masked.Node, masked.Scopes)
 	return shown{value: masked}, err
 }
 
-func listNodes(ctx context.Context, b view, within record.Range) ([]shown, error) {
-	x, err := b.Repository(ctx)
+func listNodes(ctx context.Context, b service.Services, within record.Range) ([]shown, error) {
+	x, err := b.Nodes.Repository(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +99,7 @@ func listNodes(ctx context.Context, b view, within record.Range) ([]shown, error
 	if within.Limit > 0 {
 		ids = ids[:min(len(ids), within.Limit)]
 	}
-	owners, err := b.templateOwners(ctx)
+	owners, err := b.Monitors.TemplateOwners(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -118,8 +111,8 @@ func listNodes(ctx context.Context, b view, within record.Range) ([]shown, error
 	return list, nil
 }
 
-func listScopes(ctx context.Context, b Backend) (list []ScopeView, _ error) {
-	x, err := b.Repository(ctx)
+func listScopes(ctx context.Context, b service.Services) (list []ScopeView, _ error) {
+	x, err := b.Nodes.Repository(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -131,8 +124,8 @@ func listScopes(ctx context.Context, b Backend) (list []ScopeView, _ error) {
 	return list, nil
 }
 
-func findScope(ctx context.Context, b Backend, id string) (futago.Scope, error) {
-	x, err := b.Repository(ctx)
+func findScope(ctx context.Context, b service.Services, id string) (futago.Scope, error) {
+	x, err := b.Nodes.Repository(ctx)
 	if err != nil {
 		return futago.Scope{}, err
 	}
@@ -144,9 +137,9 @@ func findScope(ctx context.Context, b Backend, id string) (futago.Scope, error) 
 }
 
 // remove removes a node or a scope, and not what the other kind has under that id.
-func (a *API) remove(ctx context.Context, who Actor, path string, scope bool) error {
+func (a *API) remove(ctx context.Context, who service.Actor, path string, scope bool) error {
 	id := futago.FacilityID(path)
-	x, err := a.o.Backend.Repository(ctx)
+	x, err := a.o.Services.Nodes.Repository(ctx)
 	if err != nil {
 		return err
 	}
@@ -164,16 +157,13 @@ func (a *API) repository(ctx context.Context, c Consistent) (*node.Index, error)
 	if err := a.verify(ctx, c); err != nil {
 		return nil, err
 	}
-	return a.backend(ctx).Repository(ctx)
+	return a.services(ctx).Nodes.Repository(ctx)
 }
 
 // edit makes a change, and answers with what it did.
-func (a *API) edit(ctx context.Context, who Actor, f func(*node.Edit) error) (*body[Imported], error) {
-	out, change := Imported{DryRun: resource.RequestOf(ctx).DryRun}, a.o.Backend.ChangeRepository
-	if out.DryRun && a.o.Services.Objects == nil {
-		change = a.foresee
-	}
-	done, err := change(ctx, who, f)
+func (a *API) edit(ctx context.Context, who service.Actor, f func(*node.Edit) error) (*body[Imported], error) {
+	out := Imported{DryRun: resource.RequestOf(ctx).DryRun}
+	done, err := a.services(ctx).Nodes.ChangeRepository(ctx, who, f)
 	out.Differences = done
 	return &body[Imported]{out}, err
 }

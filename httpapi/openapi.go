@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago/httpapi/internal/encoding"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/futago"
 )
 
 // roleExtension tells the role that an operation needs, in the document.
@@ -208,8 +207,6 @@ func (a *API) wrap(op *huma.Operation, need rest.Need, output reflect.Type, f ha
 		}
 		if c.custom != nil {
 			ctx = huma.WithValue(ctx, callerKey{}, c)
-		} else if c.role == futago.RoleAdmin {
-			ctx = huma.WithContext(ctx, access.AsAdmin(ctx.Context()))
 		}
 		next(huma.WithValue(ctx, exchangeKey{}, ctx))
 	}

@@ -10,10 +10,8 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-// Options are what New needs. All fields are needed but Services, Join and Now.
+// Options are what New needs. All fields are needed but Join and Now.
 type Options struct {
-	Backend Backend
-	// Services are what a manager offers beyond Backend. Other programs leave them empty.
 	Services service.Services
 	// Gatherer gives the manager's own metrics to /metrics.
 	Gatherer prometheus.Gatherer

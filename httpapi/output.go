@@ -60,7 +60,7 @@ func (a *API) followRun(hc huma.Context, s *sender, name string, from futago.Out
 	}()
 	go func() {
 		defer close(ended)
-		done <- a.backend(ctx).FollowRun(ctx, name, from, func(n futago.RunNews) error {
+		done <- a.services(ctx).Runs.FollowRun(ctx, name, from, func(n futago.RunNews) error {
 			select {
 			case news <- n:
 				return nil

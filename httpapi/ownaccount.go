@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // loginPrefix marks a session that is sent as a bearer token.
@@ -54,7 +55,7 @@ func (a *API) createLogin(ctx context.Context, _ *struct{}) (*body[login], error
 	return &body[login]{login{loginPrefix + a.auth.sessionOf(u, end), end}}, nil
 }
 
-func (a *API) changeOwnPassword(ctx context.Context, who Actor, in *struct{ Body passwordChange }) (*nothing, error) {
+func (a *API) changeOwnPassword(ctx context.Context, who service.Actor, in *struct{ Body passwordChange }) (*nothing, error) {
 	if u, err := a.auth.user(ctx, who.Name); err != nil {
 		return nil, err
 	} else if u.Name == "" {
@@ -73,7 +74,7 @@ func (a *API) changeOwnPassword(ctx context.Context, who Actor, in *struct{ Body
 	if u.PasswordHash, err = hashPassword(ctx, in.Body.Password); err != nil {
 		return nil, err
 	}
-	if err = a.o.Backend.PutUser(ctx, who, u, false); err == nil && credentialKind(r) == "session" {
+	if err = a.o.Services.Accounts.PutUser(ctx, who, u, false); err == nil && credentialKind(r) == "session" {
 		a.auth.startSession(w, u)
 	}
 	return nil, err

@@ -39,7 +39,7 @@ var errOvertaken error = futago.Errorf(futago.CodeConflict, "the object was chan
 func (w write) amend(ctx context.Context, current func(context.Context) (resource.Object, error), change func(context.Context) error) error {
 	request := resource.RequestOf(ctx)
 	own, notes := request.Precondition, request.Notes
-	return w.to.objects().InTurn(ctx, func(ctx context.Context) error {
+	return w.to.Objects.InTurn(ctx, func(ctx context.Context) error {
 		for {
 			read, err := current(ctx)
 			if err != nil {
@@ -70,7 +70,7 @@ func (w write) amend(ctx context.Context, current func(context.Context) (resourc
 // change: a new leader may not have applied them all yet, and a deposed one never will.
 func (w write) amendVerified(ctx context.Context, current func(context.Context) (resource.Object, error), change func(context.Context) error) error {
 	return w.amend(ctx, current, func(ctx context.Context) error {
-		err := w.o.Backend.VerifyRead(ctx)
+		err := w.o.Services.Cluster.VerifyRead(ctx)
 		if err != nil {
 			return err
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/mergepatch"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // maxPatches bounds the objects of one PATCH of a collection.
@@ -25,12 +26,12 @@ func (r kindRoutes) registerPatchMany() {
 	onePatch := &huma.Schema{Type: huma.TypeObject, AdditionalProperties: true}
 	r.acceptPatch(&op, &huma.Schema{Type: huma.TypeObject, AdditionalProperties: onePatch, MinProperties: new(1), MaxProperties: new(maxPatches)})
 	schema := r.api.OpenAPI().Components.Schemas.Schema(r.put.request, true, "")
-	change(r.a, r.api, op, r.writers, func(ctx context.Context, who Actor, in *body[json.RawMessage]) (*body[any], error) {
+	change(r.a, r.api, op, r.writers, func(ctx context.Context, who service.Actor, in *body[json.RawMessage]) (*body[any], error) {
 		patches, err := mergepatch.Decode(in.Body)
 		if err != nil {
 			return nil, fieldProblem("body", err.Error())
 		}
-		w, names := write{API: r.a, to: r.a.view(ctx), who: who}, slices.Sorted(maps.Keys(patches))
+		w, names := write{API: r.a, to: r.a.services(ctx), who: who}, slices.Sorted(maps.Keys(patches))
 		var reply shown
 		err = w.amendVerified(ctx, w.revisionOfAll(r.kind, names), func(ctx context.Context) error {
 			docs := make([]json.RawMessage, len(names))

@@ -148,7 +148,7 @@ func (a *API) problem(ctx context.Context, err error) *Problem {
 	p.Job = errplace.JobOf(err)
 	switch code {
 	case futago.CodeNotLeader:
-		leader, address := a.o.Backend.Leader()
+		leader, address := a.o.Services.Cluster.Leader()
 		if p.Leader == "" {
 			p.Leader = leader
 		}

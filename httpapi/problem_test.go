@@ -172,7 +172,7 @@ func TestWrongPathsAndMethods(t *testing.T) {
 	}
 }
 
-// panicking is a Backend that has a fault.
+// panicking is a manager that has a fault.
 type panicking struct{ *fake }
 
 func (panicking) Status(context.Context) (futago.ClusterStatus, error) { panic("a fault") }

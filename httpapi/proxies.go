@@ -16,9 +16,6 @@ type consoleHostKey struct{}
 // unproxy makes a request from a trusted proxy look as its client sent it.
 func (a *API) unproxy(next http.Handler) http.Handler {
 	service := a.o.Services.Cluster
-	if service == nil {
-		return next
-	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		endpoint := service.Endpoint(r.Context())
 		r = r.WithContext(context.WithValue(r.Context(), consoleHostKey{}, endpoint.ConsoleHost()))
@@ -39,10 +36,10 @@ func consoleHost(r *http.Request) string {
 
 // readyToLead is the health check of a balancer that must find the leader.
 func (a *API) readyToLead(w http.ResponseWriter, r *http.Request) {
-	leader, _ := a.o.Backend.Leader()
-	if leader == "" || leader == a.o.Backend.Member() {
+	leader, _ := a.o.Services.Cluster.Leader()
+	if leader == "" || leader == a.o.Services.Cluster.Member() {
 		a.ready(w, r)
 		return
 	}
-	writeProblem(w, r, a.problem(r.Context(), futago.Errorf(futago.CodeUnavailable, "manager %s is the standby", a.o.Backend.Member())))
+	writeProblem(w, r, a.problem(r.Context(), futago.Errorf(futago.CodeUnavailable, "manager %s is the standby", a.o.Services.Cluster.Member())))
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -35,7 +36,7 @@ func (a *API) replayOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		m, err := a.o.Backend.Milestone(ctx, in.Entry)
+		m, err := a.o.Services.Cluster.Milestone(ctx, in.Entry)
 		return &body[futago.Milestone]{m}, err
 	})
 	read(a, api, huma.Operation{
@@ -45,7 +46,7 @@ func (a *API) replayOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		list, err := a.o.Backend.Replays(ctx)
+		list, err := a.o.Services.Cluster.Replays(ctx)
 		if list == nil {
 			list = []futago.Replay{}
 		}
@@ -55,10 +56,10 @@ func (a *API) replayOperations(api huma.API) {
 		OperationID: "replay", Method: http.MethodPost, Path: replaysPath, Tags: tags, Summary: "Import a batch from another history",
 		Description:  "Used by futago replay, which determines what only the other history has. A batch that does not continue where the last one ended is rejected with 409.",
 		MaxBodyBytes: maxReplayBytes, BodyReadTimeout: requestTimeout,
-	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *struct{ Body futago.ReplayBatch }) (*nothing, error) {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who service.Actor, in *struct{ Body futago.ReplayBatch }) (*nothing, error) {
 		if n := len(in.Body.Events); n > maxReplayEvents {
 			return nil, futago.Errorf(futago.CodeInvalid, "body.events: %d events are too many", n).WithAction("send at most %d", maxReplayEvents)
 		}
-		return nil, a.o.Backend.Replay(ctx, who, in.Body)
+		return nil, a.o.Services.Cluster.Replay(ctx, who, in.Body)
 	})
 }

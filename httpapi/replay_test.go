@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 func (f *fake) Milestone(_ context.Context, entry uint64) (futago.Milestone, error) {
@@ -26,7 +26,7 @@ func (f *fake) Replays(context.Context) ([]futago.Replay, error) {
 	return f.replays, f.readErr
 }
 
-func (f *fake) Replay(ctx context.Context, a httpapi.Actor, b futago.ReplayBatch) error {
+func (f *fake) Replay(ctx context.Context, a service.Actor, b futago.ReplayBatch) error {
 	return f.propose(ctx, a, func() error {
 		f.replays = append(f.replays, futago.Replay{History: b.History, Member: b.Member, Through: b.Through, New: uint64(len(b.Events)), By: a.Name})
 		return nil

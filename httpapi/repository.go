@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/site/service"
 )
 
 const (
@@ -63,7 +64,7 @@ func (a *API) repositoryOperations(api huma.API) {
 		MaxBodyBytes: maxRepositoryBytes, BodyReadTimeout: requestTimeout,
 	}
 	addPreconditions(&put)
-	change(a, api, put, rest.Writes("nodes"), func(ctx context.Context, who Actor, in *input) (*body[Imported], error) {
+	change(a, api, put, rest.Writes("nodes"), func(ctx context.Context, who service.Actor, in *input) (*body[Imported], error) {
 		edit, err := importer(in.ContentType, in.RawBody, in.Prune)
 		if err != nil {
 			return nil, err
@@ -82,7 +83,7 @@ func (a *API) repositoryOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "remove-facilities", Method: http.MethodPost, Path: repositoryPath + "/removals", Tags: tags, Summary: "Remove several nodes and scopes",
 		Description: "Removes all of them or none.",
-	}, rest.Writes("nodes"), func(ctx context.Context, who Actor, in *removals) (*body[Imported], error) {
+	}, rest.Writes("nodes"), func(ctx context.Context, who service.Actor, in *removals) (*body[Imported], error) {
 		return a.edit(ctx, who, func(e *node.Edit) (err error) {
 			for i := 0; err == nil && i < len(in.Body); i++ {
 				err = e.Remove(in.Body[i])
@@ -130,18 +131,4 @@ func importer(contentType string, doc []byte, prune bool) (func(*node.Edit) erro
 		return nil, err
 	}
 	return func(e *node.Edit) error { return e.Import(r, prune) }, nil
-}
-
-// foresee is the dry run for another program's Backend.
-func (a *API) foresee(ctx context.Context, _ Actor, edit func(*node.Edit) error) ([]node.Difference, error) {
-	x, err := a.o.Backend.Repository(ctx)
-	if err != nil {
-		return nil, err
-	}
-	e := x.Edit()
-	if err := edit(e); err != nil {
-		return nil, err
-	}
-	c, err := e.Change()
-	return x.Differences(c), err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/site/service"
 )
 
 func (f *fake) Repository(context.Context) (*node.Index, error) {
@@ -28,7 +29,7 @@ func (f *fake) index() *node.Index {
 	return node.Of(r)
 }
 
-func (f *fake) ChangeRepository(ctx context.Context, a httpapi.Actor, edit func(*node.Edit) error) (d []node.Difference, err error) {
+func (f *fake) ChangeRepository(ctx context.Context, a service.Actor, edit func(*node.Edit) error) (d []node.Difference, err error) {
 	return d, f.propose(ctx, a, func() error {
 		x := f.index()
 		e := x.Edit()
@@ -63,7 +64,7 @@ func (f *fake) Registration(context.Context) (futago.Registration, error) {
 	return f.rules, nil
 }
 
-func (f *fake) PutRegistration(ctx context.Context, a httpapi.Actor, r futago.Registration) (futago.Registration, error) {
+func (f *fake) PutRegistration(ctx context.Context, a service.Actor, r futago.Registration) (futago.Registration, error) {
 	return r, f.propose(ctx, a, func() error {
 		if r.Revision != f.rules.Revision {
 			return futago.Errorf(futago.CodeConflict, "the rules are at revision %d", f.rules.Revision)

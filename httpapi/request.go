@@ -55,24 +55,10 @@ func withRequest(a *API, op *huma.Operation, f handler) handler {
 		c := callerOf(ctx)
 		request.MayWrite, request.Limited = c.mayWrite, c.custom != nil && c.custom.Role.Limited()
 		request.MayRead = c.mayRead
-		request.ListsAllUses = earlierCLI(r)
 		if conditional(r) && singleObject(op.Path) {
 			request.Precondition = a.precondition
 		} else if changesPart(op.Path) { // an outdated replica could find nothing to change
-			request.Precondition = a.o.Backend.VerifyRead
-		}
-		if a.o.Services.Objects == nil {
-			// Another program's Backend does not read the request.
-			if request.Force || request.Declarative || request.DryRun && op.Path != repositoryPath {
-				return reflect.Value{}, rest.ErrUnsupported
-			}
-			a.foreignWrites.Lock()
-			defer a.foreignWrites.Unlock()
-			if request.Precondition != nil {
-				if err := request.Precondition(ctx); err != nil {
-					return reflect.Value{}, err
-				}
-			}
+			request.Precondition = a.o.Services.Cluster.VerifyRead
 		}
 		out, err := f(ctx, in)
 		for _, w := range warning.Values(request.Notes) {
@@ -191,7 +177,7 @@ func withETag(a *API, op *huma.Operation, f handler) handler {
 	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
 		x, request, revision := exchangeOf(ctx), resource.RequestOf(ctx), ""
 		note := func(ctx context.Context) {
-			o, err := current(ctx, a.viewFor(nil), objectName(x))
+			o, err := current(ctx, a.o.Services, objectName(x))
 			if err == nil {
 				revision = o.Revision
 			}
@@ -205,7 +191,7 @@ func withETag(a *API, op *huma.Operation, f handler) handler {
 		if err != nil {
 			return out, err
 		}
-		if !reads && revision == "" { // a repeated request, or another program's Backend
+		if !reads && revision == "" { // a repeated request
 			note(ctx)
 		}
 		revision = cmp.Or(request.Planned, revision)
@@ -218,11 +204,11 @@ func withETag(a *API, op *huma.Operation, f handler) handler {
 
 // precondition evaluates If-Match and If-None-Match for an object of snapshots.
 func (a *API) precondition(ctx context.Context) error {
-	if err := a.o.Backend.VerifyRead(ctx); err != nil {
+	if err := a.o.Services.Cluster.VerifyRead(ctx); err != nil {
 		return err
 	}
 	x := exchangeOf(ctx)
-	o, err := snapshots[collectionOf(x.Operation().Path)](ctx, a.viewFor(nil), objectName(x))
+	o, err := snapshots[collectionOf(x.Operation().Path)](ctx, a.o.Services, objectName(x))
 	if err == nil && !(resource.Change{IfMatch: x.Header("If-Match"), IfNoneMatch: x.Header("If-None-Match")}).Allows(o.Revision) {
 		return fmt.Errorf("%s: %w", x.URL().Path, resource.ErrPrecondition)
 	}

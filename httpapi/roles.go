@@ -32,7 +32,7 @@ func (a *API) identify(r *http.Request) (caller, error) {
 		return c, err
 	}
 	cluster := a.o.Services.Cluster
-	if cluster != nil && c.role == futago.RoleAdmin && cluster.CutOff() {
+	if c.role == futago.RoleAdmin && cluster.CutOff() {
 		c.role, c.cutOff = futago.RoleOperator, true
 	}
 	draftOf(r.Context()).Who = c.name
@@ -59,7 +59,7 @@ func (a *API) identify(r *http.Request) (caller, error) {
 // storedRoles returns an account's custom roles, up to the first that fails, and their joint revision.
 func (a *API) storedRoles(ctx context.Context, names futago.Role) (list []resource.Object, revision string, _ error) {
 	for _, name := range access.Names(names) {
-		o, err := a.viewFor(nil).objects().GetObject(ctx, access.Roles, name)
+		o, err := a.o.Services.Objects.GetObject(ctx, access.Roles, name)
 		if err != nil {
 			return list, "", err
 		}
@@ -112,8 +112,8 @@ func (a *API) newRoleView(roles []*access.Role) *roleView {
 }
 
 func (a *API) viewOfRole(role *access.Role) *roleView {
-	limits := rest.LimitsOf(role, a.o.Backend, a.o.Services.Objects)
-	v := &roleView{Backend: a.o.Backend, Limits: limits, allJobs: a.o.Services.Jobs}
+	limits := rest.LimitsOf(role, a.o.Services)
+	v := &roleView{Limits: limits, allJobs: a.o.Services.Jobs}
 	v.services = limitServices(a.o.Services, limits, v.jobRights())
 	v.console = sync.OnceValue(func() http.Handler {
 		r := chi.NewRouter()

@@ -26,9 +26,6 @@ const formNDJSON = "application/x-ndjson"
 
 func (a *API) agentLogRoutes(r chi.Router) {
 	agents := a.o.Services.Agents
-	if agents == nil {
-		return
-	}
 	r.Put(runlog.AgentPath+"{run}", a.leading(a.file(func(w http.ResponseWriter, r *http.Request, who futago.Agent, run, _ string) {
 		a.reply(w, r, nil, agents.PutRunLog(r.Context(), who, run, r.ContentLength, r.Body))
 	})))
@@ -52,21 +49,18 @@ func (a *API) runLogOperation(api huma.API) {
 	}
 	errorsOf(&op, http.StatusNotFound, http.StatusConflict)
 	read(a, api, op, rest.Reads("runs"), func(ctx context.Context, in *runLogInput) (*streamOutput, error) {
-		v := a.view(ctx)
-		if v.services.Agents == nil {
-			return nil, rest.ErrUnsupported
-		}
+		v := a.services(ctx)
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		run, err := v.Run(ctx, in.Name)
+		run, err := v.Runs.Run(ctx, in.Name)
 		if err != nil {
 			return nil, err
 		}
 		if !run.State.Over() {
 			return nil, futago.Errorf(futago.CodeConflict, "run %s has not ended", run.Name).WithAction("follow its output instead")
 		}
-		x, err := a.o.Backend.Repository(ctx)
+		x, err := a.o.Services.Nodes.Repository(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -77,7 +71,7 @@ func (a *API) runLogOperation(api huma.API) {
 		}
 		log := shownLog{runLogInput: in, run: &run, charset: charset.OfNode(node.Variables)}
 		if runlog.Needed(run.Result) {
-			log.packed, log.missing = v.services.Agents.RunLog(ctx, &run)
+			log.packed, log.missing = v.Agents.RunLog(ctx, &run)
 		}
 		return &streamOutput{Body: func(hc huma.Context) {
 			defer release()

@@ -18,22 +18,6 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-// RunBackend is what the API needs of the manager for commands on nodes.
-type RunBackend interface {
-	// OrderRuns has one run made on each node that the targets name: a target is a node or a
-	// scope. It fills in all of the answer but the batch.
-	OrderRuns(ctx context.Context, a Actor, b futago.RunBatch, targets []futago.FacilityID) (OrderedRuns, error)
-	Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage, error)
-	Run(ctx context.Context, name string) (futago.Run, error)
-	// FollowRun tells take what becomes of a run, from a place in its output on, and returns
-	// nil after its final state. Each stream comes in order, and nothing twice. It fails with
-	// the error of take, and with CodeUnavailable or CodeNotLeader when another manager leads.
-	FollowRun(ctx context.Context, name string, from futago.OutputPlace, take func(futago.RunNews) error) error
-	// StopRuns stops the run of that name, or all of the batch. Force does not wait for
-	// their agents.
-	StopRuns(ctx context.Context, a Actor, name string, force bool) error
-}
-
 const runsPath = "/api/v1/runs"
 
 // startWithin is how long agents have by default to ask for the start: several polls.
@@ -71,7 +55,7 @@ type StopRuns struct {
 }
 
 // batch checks what the schema cannot say.
-func (n *NewRuns) batch(who Actor, now time.Time) (b futago.RunBatch, err error) {
+func (n *NewRuns) batch(who service.Actor, now time.Time) (b futago.RunBatch, err error) {
 	if n.Package != "" && n.Command+n.Script+n.User != "" {
 		return b, futago.Errorf(futago.CodeInvalid, "body.package: excludes command, script and user")
 	}
@@ -121,7 +105,7 @@ func (a *API) runOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "order-runs", Method: http.MethodPost, Path: runsPath, Tags: tags, Summary: "Run a command on nodes", DefaultStatus: http.StatusCreated,
 		Description: "Each node runs it at most once, when its agent fetches it. Every user with read access can read the command, its environment and its output. Secrets in the environment are sealed, and masked in both.",
-	}, rest.Operates("runs"), func(ctx context.Context, who Actor, in *struct{ Body NewRuns }) (*created, error) {
+	}, rest.Operates("runs"), func(ctx context.Context, who service.Actor, in *struct{ Body NewRuns }) (*created, error) {
 		b, err := in.Body.batch(who, a.o.Now())
 		if err != nil {
 			return nil, err
@@ -131,9 +115,8 @@ func (a *API) runOperations(api huma.API) {
 			return nil, err
 		}
 		defer done()
-		o, err := a.backend(ctx).OrderRuns(ctx, who, b, in.Body.Nodes)
-		o.Batch = b.Name
-		return &created{Location: runsPath + "?batch=" + b.Name, Body: o}, err
+		o, err := a.services(ctx).Runs.OrderRuns(ctx, who, b, in.Body.Nodes)
+		return &created{Location: runsPath + "?batch=" + b.Name, Body: OrderedRuns{b.Name, o.Runs, o.Unmanaged}}, err
 	})
 	type listInput struct {
 		Batch  string            `query:"batch" maxLength:"200" doc:"Only runs of this batch."`
@@ -150,7 +133,7 @@ func (a *API) runOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		p, err := a.backend(ctx).Runs(ctx, futago.RunQuery{Batch: in.Batch, Facility: in.Node, State: in.State, Before: in.Before, Limit: in.Limit})
+		p, err := a.services(ctx).Runs.Runs(ctx, futago.RunQuery{Batch: in.Batch, Facility: in.Node, State: in.State, Before: in.Before, Limit: in.Limit})
 		empty := err == nil && len(p.Runs) == 0 && p.Next == 0 && in.State == "" && in.Batch == ""
 		rest.WarnOfGap(ctx, server{a}, retention.Runs, service.Search{Empty: empty})
 		p.Runs = orEmpty(p.Runs)
@@ -169,7 +152,7 @@ func (a *API) runOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		r, err := a.backend(ctx).Run(ctx, in.Name)
+		r, err := a.services(ctx).Runs.Run(ctx, in.Name)
 		return &body[futago.Run]{r}, err
 	})
 	a.outputOperation(api)
@@ -177,11 +160,11 @@ func (a *API) runOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "stop-runs", Method: http.MethodPost, Path: runsPath + "/{name}/stop", Tags: tags, Summary: "Stop a run, or a batch of them",
 		Description: "Runs that have not started are cancelled. Running ones are stopped by their agents, which report the result. It is not an error if nothing is left to stop.",
-	}, rest.Operates("runs"), func(ctx context.Context, who Actor, in *struct {
+	}, rest.Operates("runs"), func(ctx context.Context, who service.Actor, in *struct {
 		Name string `path:"name" maxLength:"200"`
 		Body StopRuns
 	},
 	) (*nothing, error) {
-		return nil, a.backend(ctx).StopRuns(ctx, who, in.Name, in.Body.Force)
+		return nil, a.services(ctx).Runs.StopRuns(ctx, who, in.Name, in.Body.Force)
 	})
 }

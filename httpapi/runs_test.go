@@ -14,10 +14,11 @@ import (
 
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
-func (f *fake) OrderRuns(ctx context.Context, a httpapi.Actor, b futago.RunBatch, targets []futago.FacilityID) (httpapi.OrderedRuns, error) {
-	return httpapi.OrderedRuns{Runs: len(targets)}, f.propose(ctx, a, func() error {
+func (f *fake) OrderRuns(ctx context.Context, a service.Actor, b futago.RunBatch, targets []futago.FacilityID) (service.OrderedRuns, error) {
+	return service.OrderedRuns{Runs: len(targets)}, f.propose(ctx, a, func() error {
 		for _, n := range targets {
 			f.runs = append(f.runs, futago.Run{ID: uint64(len(f.runs) + 1), Name: b.RunName(n), Facility: n, State: futago.RunStateOrdered, Batch: b})
 		}
@@ -49,7 +50,7 @@ func (f *fake) Run(_ context.Context, name string) (futago.Run, error) {
 	return futago.Run{}, futago.Errorf(futago.CodeNotFound, "run %q does not exist", name)
 }
 
-func (f *fake) StopRuns(ctx context.Context, a httpapi.Actor, name string, force bool) error {
+func (f *fake) StopRuns(ctx context.Context, a service.Actor, name string, force bool) error {
 	return f.propose(ctx, a, func() error {
 		for i := range f.runs {
 			if r := &f.runs[i]; r.Name == name || r.Batch.Name == name {

@@ -53,20 +53,20 @@ func (s server) AtLeader(ctx huma.Context, next func(huma.Context)) {
 
 func (s server) Caller(ctx context.Context) rest.Caller {
 	c := callerOf(ctx)
-	v := s.a.view(ctx)
+	v := s.a.services(ctx)
 	return rest.Caller{
-		Services: v.services, Site: v.Backend, Name: c.name, Role: c.role, MayWrite: c.mayWrite,
+		Services: v, Name: c.name, Role: c.role, MayWrite: c.mayWrite,
 		Needs: func(role futago.Role) error { return allows(c, role) },
 		ChangeRepository: func(ctx context.Context, a service.Actor, edit func(*node.Edit) error) ([]node.Difference, error) {
 			if err := c.mayWrite(kinds.Nodes.Info); err != nil {
 				return nil, err
 			}
-			return v.ChangeRepository(ctx, Actor(a), edit)
+			return v.Nodes.ChangeRepository(ctx, a, edit)
 		},
 	}
 }
 
-func (s server) Actor(ctx context.Context) service.Actor { return service.Actor(s.a.actor(ctx)) }
+func (s server) Actor(ctx context.Context) service.Actor { return s.a.actor(ctx) }
 
 func (server) Audit(ctx context.Context) *access.Entry { return &draftOf(ctx).Entry }
 
@@ -76,7 +76,7 @@ func (server) Warn(ctx context.Context, text string) {
 	exchangeOf(ctx).AppendHeader(warning.Header, text)
 }
 
-func (s server) VerifyRead(ctx context.Context) error { return s.a.o.Backend.VerifyRead(ctx) }
+func (s server) VerifyRead(ctx context.Context) error { return s.a.o.Services.Cluster.VerifyRead(ctx) }
 
 func (s server) Now() time.Time { return s.a.o.Now() }
 
@@ -99,7 +99,7 @@ func (s server) Admit(ctx context.Context, route string) (func(), error) {
 
 func (s server) Relay(ctx context.Context, w http.ResponseWriter, r *http.Request) (bool, error) {
 	cluster := s.a.o.Services.Cluster
-	if cluster == nil || s.a.leads(caller{}) == nil {
+	if s.a.leads(caller{}) == nil {
 		return false, nil
 	}
 	return true, cluster.ForwardChange(ctx, w, r, callerOf(ctx).local)

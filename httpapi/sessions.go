@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/service"
 )
@@ -54,9 +55,13 @@ func (a *API) sessionOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "start-session", Method: http.MethodPost, Path: sessionsPath, Tags: tags, Summary: "Start a job unit, or a part of it", DefaultStatus: http.StatusCreated,
 		Description: "The session uses the unit's definition at its start.",
-	}, rest.Operates("jobs"), func(ctx context.Context, who Actor, in *struct{ Body NewSession }) (*created, error) {
-		id, err := a.backend(ctx).StartSession(rest.WithWarnings(ctx, server{a}), who, futago.JobStart(in.Body))
-		return &created{Location: sessionsPath + "/" + id, Body: StartedSession{id}}, err
+	}, rest.Operates("jobs"), func(ctx context.Context, who service.Actor, in *struct{ Body NewSession }) (*created, error) {
+		started, err := a.services(ctx).Jobs.StartDays(rest.WithWarnings(ctx, server{a}), who, batch.BusinessDays{JobStart: futago.JobStart(in.Body)})
+		if err != nil {
+			return nil, err
+		}
+		id := started.Days[0].Session
+		return &created{Location: sessionsPath + "/" + id, Body: StartedSession{id}}, nil
 	})
 	read(a, api, huma.Operation{
 		OperationID: "list-sessions", Path: sessionsPath, Tags: tags, Summary: "List job sessions",
@@ -76,7 +81,7 @@ func (a *API) sessionOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		p, err := a.backend(ctx).Sessions(ctx, futago.SessionQuery{
+		p, err := a.services(ctx).Jobs.Sessions(ctx, futago.SessionQuery{
 			Unit: in.Unit, Open: in.Open, Result: in.Result, From: in.From, To: in.To, Day: in.Day, Before: in.Before, Limit: in.Limit,
 		})
 		empty := err == nil && len(p.Sessions) == 0 && p.Next == 0 && !in.Open
@@ -97,21 +102,22 @@ func (a *API) sessionOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		s, err := a.backend(ctx).Session(ctx, in.ID)
+		s, err := a.services(ctx).Jobs.Session(ctx, in.ID)
 		return &body[futago.SessionDetail]{s}, err
 	})
 	change(a, api, huma.Operation{
 		OperationID: "operate-session", Method: http.MethodPost, Path: sessionsPath + "/{id}/operate", Tags: tags, Summary: "Start, hold, stop or end a job of a session, and more",
 		Description: "409 means that the job's state does not allow the operation; the response says what is allowed.",
-	}, rest.Operates("jobs"), func(ctx context.Context, who Actor, in *struct {
+	}, rest.Operates("jobs"), func(ctx context.Context, who service.Actor, in *struct {
 		SessionID
 		Body Operation
 	},
 	) (*nothing, error) {
 		o := in.Body
-		return nil, a.backend(ctx).OperateSession(ctx, who, futago.JobOperation{
+		_, err := a.services(ctx).Jobs.OperateSession(ctx, who, futago.JobOperation{
 			Session: in.ID, Job: o.Job, Verb: o.Verb, Value: o.Value, Nodes: o.Nodes, Comment: o.Comment, Fresh: o.Fresh,
 			IfUnknown: o.IfUnknown, IfFailed: o.IfFailed,
 		})
+		return nil, err
 	})
 }

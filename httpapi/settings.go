@@ -31,7 +31,7 @@ func (a *API) checkSecrets(ctx context.Context, s futago.IntakeSettings) error {
 	if slices.Contains(s.Communities, futago.Masked) {
 		return futago.Errorf(futago.CodeInvalid, "body.communities: a community is masked").WithAction("read the settings as an operator")
 	}
-	present, err := a.o.Backend.IntakeSettings(ctx)
+	present, err := a.o.Services.Events.IntakeSettings(ctx)
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/service"
 )
 
 const silenceRemovalsPath = "/api/v1/silences/removals"
@@ -22,8 +23,8 @@ func (a *API) silenceRemovalOperation(api huma.API) {
 		OperationID: "remove-silences", Method: http.MethodPost, Path: silenceRemovalsPath, Tags: []string{"alerts"}, Summary: "Remove several silences",
 		Description: "Removes all of them or none. A name that does not exist is skipped.",
 	}
-	change(a, api, op, declared(alert.Silences).writers, func(ctx context.Context, who Actor, in *input) (*nothing, error) {
-		return nil, removeSilences(ctx, write{API: a, to: a.view(ctx), who: who}, slices.Compact(slices.Sorted(slices.Values(in.Body))))
+	change(a, api, op, declared(alert.Silences).writers, func(ctx context.Context, who service.Actor, in *input) (*nothing, error) {
+		return nil, removeSilences(ctx, write{API: a, to: a.services(ctx), who: who}, slices.Compact(slices.Sorted(slices.Values(in.Body))))
 	})
 }
 
@@ -31,7 +32,7 @@ func removeSilences(ctx context.Context, w write, names []string) error {
 	return w.amendVerified(ctx, w.revisionOfAll(alert.Silences, names), func(ctx context.Context) error {
 		var found []resource.Target
 		for _, name := range names {
-			_, err := w.to.objects().GetObject(ctx, alert.Silences, name) // a limited role reads only those that it may remove
+			_, err := w.to.Objects.GetObject(ctx, alert.Silences, name) // a limited role reads only those that it may remove
 			if err == nil {
 				found = append(found, resource.Target{Class: alert.Silences.Class, Name: name})
 			} else if futago.CodeOf(err) != futago.CodeNotFound {

@@ -26,43 +26,42 @@ import (
 
 // situationSource returns what the situations of a caller are read from.
 func (a *API) situationSource(ctx context.Context, c caller) situation.Source {
-	site := a.viewFor(nil)
-	s := situation.Source{Now: a.o.Now, Whole: c.custom == nil, Nodes: site.Repository, Calendars: site.Calendars, Hosts: site.GroupHosts}
+	site := a.o.Services
+	s := situation.Source{Now: a.o.Now, Whole: c.custom == nil, Nodes: site.Nodes.Repository, Calendars: site.Calendars.Calendars, Hosts: site.Groups.GroupHosts}
 	s.OwnNodes = func(context.Context) (*node.Index, error) { return node.New(nil, nil), nil }
-	if b := a.readerOf(c, "nodes").Backend; b != nil {
+	if b := a.readerOf(c, "nodes").Nodes; b != nil {
 		s.OwnNodes = b.Repository
 	}
-	if b := a.readerOf(c, "groups").Backend; b != nil {
+	if b := a.readerOf(c, "groups").Groups; b != nil {
 		s.OwnHosts = b.GroupHosts
 	}
-	s.Silences = allOf(site.services.Objects, alert.Silences)
-	s.OwnSilences = allOf(a.readerOf(c, "silences").services.Objects, alert.Silences)
-	if own := a.readerOf(c, "monitors").services; own.Monitors != nil {
+	s.Silences = allOf(site.Objects, alert.Silences)
+	s.OwnSilences = allOf(a.readerOf(c, "silences").Objects, alert.Silences)
+	if own := a.readerOf(c, "monitors"); own.Monitors != nil {
 		s.Monitors, s.Results = allOf(own.Objects, monitoring.Monitors), own.Monitors.MonitorStatus
 	}
-	if b := a.readerOf(c, "alerts").services.Alerts; b != nil {
+	if b := a.readerOf(c, "alerts").Alerts; b != nil {
 		s.Alerts = b.Alerts
 		if c.custom == nil || !c.custom.needing(rest.Reads("alerts").Permission).Role.Limited() {
-			s.Delivered = site.services.Alerts.Delivered
+			s.Delivered = site.Alerts.Delivered
 		}
 	}
-	s.Channels = allOf(a.readerOf(c, "channels").services.Objects, notify.Channels)
-	if a.readerOf(c, "routes").services.Objects != nil {
-		s.Routes = allOf(site.services.Objects, alert.Routes) // another team's route uses a channel too
+	s.Channels = allOf(a.readerOf(c, "channels").Objects, notify.Channels)
+	if a.readerOf(c, "routes").Objects != nil {
+		s.Routes = allOf(site.Objects, alert.Routes) // another team's route uses a channel too
 	}
-	if b := a.readerOf(c, "triggers").Backend; b != nil {
+	if b := a.readerOf(c, "triggers").Jobs; b != nil {
 		s.Triggers = b.Triggers
 	}
-	if b := a.readerOf(c, "jobs").Backend; b != nil {
+	if b := a.readerOf(c, "jobs").Jobs; b != nil {
 		s.Units, s.Unit, s.Sessions, s.Session = b.JobUnits, b.JobUnit, b.Sessions, b.Session
 	}
-	if b := a.readerOf(c, "runs").Backend; b != nil {
+	if b := a.readerOf(c, "runs").Runs; b != nil {
 		s.Run = b.Run
 	}
-	if b := a.o.Services.Accounts; b != nil {
-		s.Audit = b.AuditTrail
-		s.Shown = func(change access.Change) (access.Change, bool) { return shownChange(ctx, c, change) }
-	}
+	b := a.o.Services.Accounts
+	s.Audit = b.AuditTrail
+	s.Shown = func(change access.Change) (access.Change, bool) { return shownChange(ctx, c, change) }
 	return s
 }
 

@@ -11,27 +11,28 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // snapshotFunc reads an object without its secrets. A missing object is the zero value.
-type snapshotFunc func(ctx context.Context, b view, name string) (resource.Object, error)
+type snapshotFunc func(ctx context.Context, b service.Services, name string) (resource.Object, error)
 
 // snapshots has the kinds that apply stores, and the repository, by the path of their collection. An
 // object's ETag and audit entry are those of what its route shows.
 var snapshots = func() map[string]snapshotFunc {
-	all := map[string]snapshotFunc{repositoryPath: func(ctx context.Context, b view, _ string) (resource.Object, error) {
-		x, err := b.Repository(ctx)
+	all := map[string]snapshotFunc{repositoryPath: func(ctx context.Context, b service.Services, _ string) (resource.Object, error) {
+		x, err := b.Nodes.Repository(ctx)
 		if err != nil {
 			return resource.Object{}, err
 		}
 		return snapshot(map[string]uint64{"revision": x.Revision()}, nil)
 	}}
-	for k, c := range released {
+	for k, c := range ownCollections {
 		switch info := k.Describe(); {
 		case c.snapshot != nil:
 			all[info.Path()] = c.snapshot
 		case info.OwnRoutes:
-			all[info.Path()] = func(ctx context.Context, b view, name string) (resource.Object, error) {
+			all[info.Path()] = func(ctx context.Context, b service.Services, name string) (resource.Object, error) {
 				o, err := c.get.read(ctx, b, name)
 				return snapshot(o.value, err)
 			}
@@ -64,8 +65,8 @@ func collectionOf(route string) string {
 
 func objectName(ctx huma.Context) string { return cmp.Or(ctx.Param("id"), ctx.Param("name")) }
 
-func findQueue(ctx context.Context, b Backend, name string) (futago.JobQueue, error) {
-	all, err := b.JobQueues(ctx)
+func findQueue(ctx context.Context, b service.Services, name string) (futago.JobQueue, error) {
+	all, err := b.Jobs.JobQueues(ctx)
 	if i := slices.IndexFunc(all, func(q futago.JobQueue) bool { return q.Name == name }); i >= 0 {
 		return all[i], err
 	}

@@ -16,7 +16,6 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/futago"
@@ -42,9 +41,6 @@ type singleSignOn struct {
 
 func (s singleSignOn) service() (sso.Service, error) {
 	b := s.a.o.Services.Accounts
-	if b == nil {
-		return sso.Service{}, rest.ErrUnsupported
-	}
 	service, err := b.SingleSignOn()
 	service.Warn = func(cause string) {
 		repeated, due := s.a.quiet.Due("single sign-on")
@@ -58,9 +54,6 @@ func (s singleSignOn) service() (sso.Service, error) {
 // provider returns nil if there is none.
 func (s singleSignOn) provider(ctx context.Context) (*sso.Provider, error) {
 	service, err := s.service()
-	if errors.Is(err, rest.ErrUnsupported) {
-		return nil, nil
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -78,9 +71,6 @@ func (s singleSignOn) idOf(secret string) string {
 func (s singleSignOn) caller(ctx context.Context, secret string) (caller, error) {
 	find := func(ctx context.Context) (sso.User, error) {
 		service, err := s.service()
-		if errors.Is(err, rest.ErrUnsupported) {
-			err = access.ErrSessionEnded
-		}
 		if err != nil {
 			return sso.User{}, err
 		}

@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
-	"github.com/futago/futago/internal/site/service"
 )
 
 func (a *API) providerTestOperation(api huma.API) {
@@ -51,7 +50,7 @@ func (a *API) openDraftProvider(ctx context.Context, c resource.Change) (draft s
 		return draft, nil, err
 	}
 	dry := resource.WithRequest(effect.WithRecorder(ctx, nil), &resource.Request{DryRun: true, Assumed: resource.RequestOf(ctx).Assumed})
-	_, err = a.view(ctx).objects().ChangeObjects(dry, service.Actor(a.actor(ctx)), sso.Providers, c)
+	_, err = a.services(ctx).Objects.ChangeObjects(dry, a.actor(ctx), sso.Providers, c)
 	if err != nil {
 		return draft, nil, err
 	}

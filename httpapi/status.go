@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // Consistent is the choice of a read.
@@ -20,7 +21,7 @@ func (a *API) verify(ctx context.Context, c Consistent) error {
 	if c.Consistency != "strong" {
 		return nil
 	}
-	return a.o.Backend.VerifyRead(ctx)
+	return a.o.Services.Cluster.VerifyRead(ctx)
 }
 
 // Identity is who asks, as this manager sees it.
@@ -36,7 +37,7 @@ func (a *API) statusOperations(api huma.API) {
 		OperationID: "status", Path: "/api/v1/status", Tags: []string{"status"}, Summary: "Get the cluster's status and redundancy",
 		Description: "The state of all members as this manager sees it; it asks them, within about a second.",
 	}, rest.Reads("status"), func(ctx context.Context, _ *struct{}) (*body[futago.ClusterStatus], error) {
-		s, err := a.o.Backend.Status(ctx)
+		s, err := a.o.Services.Cluster.Status(ctx)
 		return &body[futago.ClusterStatus]{s}, err
 	})
 	read(a, api, huma.Operation{
@@ -47,14 +48,14 @@ func (a *API) statusOperations(api huma.API) {
 		if c.custom != nil {
 			c.role = c.custom.RoleName()
 		}
-		return &body[Identity]{Identity{Name: c.name, Role: c.role, Local: c.local, Member: a.o.Backend.Member()}}, nil
+		return &body[Identity]{Identity{Name: c.name, Role: c.role, Local: c.local, Member: a.o.Services.Cluster.Member()}}, nil
 	})
 	change(a, api, huma.Operation{
 		OperationID: "switch", Method: http.MethodPost, Path: "/api/v1/switch", Tags: []string{"cluster"}, Summary: "Transfer leadership",
 		Description: "The other manager becomes the leader. The request is rejected if it has not caught up.",
-	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, _ *struct{}) (*nothing, error) {
-		warn := a.noteInterruptions(ctx, a.o.Backend.Member())
-		err := a.o.Backend.SwitchLeader(ctx, who)
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who service.Actor, _ *struct{}) (*nothing, error) {
+		warn := a.noteInterruptions(ctx, a.o.Services.Cluster.Member())
+		err := a.o.Services.Cluster.SwitchLeader(ctx, who)
 		warn(err)
 		return nil, err
 	})

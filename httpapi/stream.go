@@ -129,7 +129,7 @@ func (a *API) begin(ctx context.Context, in *streamInput) (uint64, error) {
 
 // newest is the id of the newest event, 0 when there is none.
 func (a *API) newest(ctx context.Context) (uint64, error) {
-	p, err := a.o.Backend.Events(ctx, futago.EventQuery{Limit: 1})
+	p, err := a.o.Services.Events.Events(ctx, futago.EventQuery{Limit: 1})
 	if err != nil || len(p.Events) == 0 {
 		return 0, err
 	}
@@ -186,7 +186,7 @@ func (s *sender) run(ctx context.Context, follow func(context.Context) ending, a
 
 // follow sends events until something ends it.
 func (f *follower) follow(ctx context.Context) ending {
-	f.changed = f.api.o.Backend.Subscribe(ctx)
+	f.changed = f.api.o.Services.Events.Subscribe(ctx)
 	// The cursor goes out first, so that a reader that is cut off before its
 	// first event knows where to go on.
 	fmt.Fprintf(&f.buf, "retry: 2000\nid: %d\n: following\n\n", f.cursor)
@@ -299,7 +299,7 @@ func (f *follower) page(ctx context.Context) (more bool, err error) {
 		return false, err
 	}
 	f.q.After = f.cursor
-	p, err := f.api.backend(ctx).Events(ctx, f.q)
+	p, err := f.api.services(ctx).Events.Events(ctx, f.q)
 	if err != nil {
 		return false, err
 	}

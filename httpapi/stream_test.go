@@ -389,7 +389,7 @@ func TestReaderThatHasGone(t *testing.T) {
 	})
 }
 
-// searching is a Backend whose searches run out of time at each tenth event.
+// searching is a manager whose searches run out of time at each tenth event.
 type searching struct{ *fake }
 
 func (b searching) Events(ctx context.Context, q futago.EventQuery) (futago.EventPage, error) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // RegisterRequest names the register that takes the place of the present one.
@@ -23,7 +24,7 @@ func (a *API) thirdVoteOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "put-third-vote", Method: http.MethodPut, Path: "/api/v1/third-vote", Tags: []string{"cluster"}, Summary: "Move the third vote to another register",
 		Description: "Requires both managers, but not the old register. The response is sent when the new one is in use. After a 504 the managers continue the move, and the request may be repeated, also with another register.",
-	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *input) (*nothing, error) {
-		return nil, a.o.Backend.MoveRegister(ctx, who, in.Body.Register, in.Body.Password)
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who service.Actor, in *input) (*nothing, error) {
+		return nil, a.o.Services.Cluster.MoveRegister(ctx, who, in.Body.Register, in.Body.Password)
 	})
 }

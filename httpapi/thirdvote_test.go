@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 func TestMoveRegister(t *testing.T) {
@@ -26,7 +26,7 @@ func TestMoveRegister(t *testing.T) {
 	wantStatus(t, put(futago.RoleAdmin, `{"password":"a secret"}`), http.StatusUnprocessableEntity)
 }
 
-func (f *fake) MoveRegister(ctx context.Context, a httpapi.Actor, register, _ string) error {
+func (f *fake) MoveRegister(ctx context.Context, a service.Actor, register, _ string) error {
 	return f.propose(ctx, a, func() error {
 		if register == "" {
 			return futago.Errorf(futago.CodeInvalid, "no register")

@@ -40,48 +40,47 @@ func (a *API) timelineOperation(api huma.API) {
 }
 
 // readerOf returns the view through which a caller reads a kind. It is empty if the caller may not.
-func (a *API) readerOf(c caller, kind string) view {
+func (a *API) readerOf(c caller, kind string) service.Services {
 	if c.custom == nil {
-		return a.viewFor(nil)
+		return a.o.Services
 	}
 	v := c.custom.needing(rest.Reads(kind).Permission)
 	if !v.Reads(kind) {
-		return view{}
+		return service.Services{}
 	}
-	return a.viewFor(v)
+	return a.servicesOf(v)
 }
 
 // timeline reads a page for a caller, whose times are in a zone.
 func (a *API) timeline(ctx context.Context, c caller, q timeline.Query, zone *time.Location) (timeline.Page, error) {
-	nodes, err := a.o.Backend.Repository(ctx)
+	nodes, err := a.o.Services.Nodes.Repository(ctx)
 	if err != nil {
 		return timeline.Page{}, err
 	}
 	s := timeline.Source{Nodes: nodes, Reader: c.name, Now: a.o.Now().In(zone)}
-	s.Horizons, err = a.viewFor(c.custom).objects().Horizons(ctx)
+	s.Horizons, err = a.servicesOf(c.custom).Objects.Horizons(ctx)
 	if err != nil {
 		return timeline.Page{}, err
 	}
-	if b := a.readerOf(c, "alerts").services.Alerts; b != nil {
+	if b := a.readerOf(c, "alerts").Alerts; b != nil {
 		s.Alerts, s.Alert = b.Alerts, b.Alert
 	}
-	if b := a.readerOf(c, "silences").services.Objects; b != nil {
+	if b := a.readerOf(c, "silences").Objects; b != nil {
 		s.Silences = func(ctx context.Context) ([]alert.Silence, error) { return service.All(ctx, b, alert.Silences) }
 	}
-	if b := a.o.Services.Accounts; b != nil {
-		s.Audit = b.AuditTrail
-		s.Shown = func(change access.Change) (access.Change, bool) { return shownChange(ctx, c, change) }
-	}
-	if b := a.readerOf(c, "jobs").Backend; b != nil {
+	b := a.o.Services.Accounts
+	s.Audit = b.AuditTrail
+	s.Shown = func(change access.Change) (access.Change, bool) { return shownChange(ctx, c, change) }
+	if b := a.readerOf(c, "jobs").Jobs; b != nil {
 		s.Sessions = b.Sessions
 	}
-	if b := a.readerOf(c, "runs").Backend; b != nil {
+	if b := a.readerOf(c, "runs").Runs; b != nil {
 		s.Runs = b.Runs
 	}
-	if b := a.readerOf(c, "status").Backend; b != nil {
+	if b := a.readerOf(c, "status").Cluster; b != nil {
 		s.Switches = b.Switches
 	}
-	if b := a.readerOf(c, "events").Backend; b != nil {
+	if b := a.readerOf(c, "events").Events; b != nil {
 		s.Events, s.Event = b.Events, b.Event
 		notes := a.o.Services.Alerts // the timeline shows a note only with its event
 		if notes != nil {

@@ -22,6 +22,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/site/service"
 )
 
 const tokensPath = "/api/v1/tokens"
@@ -87,8 +88,8 @@ func createMissingToken(ctx context.Context, w write, n NewToken) (id string, re
 	if !flagOf(ctx, keepExisting) {
 		return createToken(ctx, w, n)
 	}
-	err := w.to.objects().InTurn(ctx, func(ctx context.Context) error {
-		if err := w.o.Backend.VerifyRead(ctx); err != nil {
+	err := w.to.Objects.InTurn(ctx, func(ctx context.Context) error {
+		if err := w.o.Services.Cluster.VerifyRead(ctx); err != nil {
 			return err
 		}
 		own, _, _ := w.deriveToken(w.who)
@@ -137,7 +138,7 @@ func createToken(ctx context.Context, w write, n NewToken) (id string, _ Created
 	if resource.RequestOf(ctx).DryRun {
 		id, secret = "", ""
 	}
-	return id, CreatedToken{ID: id, Token: secret, ExpiresAt: t.ExpiresAt}, w.to.PutToken(ctx, w.who, t)
+	return id, CreatedToken{ID: id, Token: secret, ExpiresAt: t.ExpiresAt}, w.to.Accounts.PutToken(ctx, w.who, t)
 }
 
 // warnOfNamesakes names the valid tokens that have a new token's name. A script that creates
@@ -157,11 +158,6 @@ func warnOfNamesakes(ctx context.Context, w write, created futago.Token) error {
 // maxNamesakes is how many tokens that warning names.
 const maxNamesakes = 5
 
-// tokenFinder is implemented by a Backend that has its tokens in memory.
-type tokenFinder interface {
-	FindTokens(limit int, matches func(*futago.Token) bool) ([]futago.Token, error)
-}
-
 // namesakes returns other valid tokens that have a new token's name. It may stop once it has enough.
 func namesakes(ctx context.Context, w write, created futago.Token, enough int) (found []futago.Token, err error) {
 	now := w.o.Now()
@@ -173,19 +169,14 @@ func namesakes(ctx context.Context, w write, created futago.Token, enough int) (
 		repeated := t.ID == created.ID // by a request with the same idempotency key
 		return !expired && !repeated
 	}
-	if finder, inMemory := w.to.Backend.(tokenFinder); inMemory {
-		found, err = finder.FindTokens(enough, matches)
-	} else {
-		found, err = w.to.Tokens(ctx)
-		found = slices.DeleteFunc(slices.Clone(found), func(t futago.Token) bool { return !matches(&t) })
-	}
+	found, err = w.to.Accounts.FindTokens(enough, matches)
 	slices.SortFunc(found, func(a, b futago.Token) int { return strings.Compare(a.ID, b.ID) })
 	return found, err
 }
 
 // deriveToken makes a token of a proposal id under the cluster's key: the same
 // on both managers, and as good as random to everybody else.
-func (a *API) deriveToken(who Actor) (id, token, hash string) {
+func (a *API) deriveToken(who service.Actor) (id, token, hash string) {
 	part := func(name string) []byte {
 		mac := hmac.New(sha256.New, a.o.SessionKey[:])
 		writeFramed(mac, name)
@@ -202,7 +193,7 @@ func (a *API) createJoinToken(ctx context.Context, in *struct{ Body NewJoinToken
 	if err != nil {
 		return nil, err
 	}
-	token, err := a.o.Backend.IssueJoinToken(ctx, in.Body.Member, valid)
+	token, err := a.o.Services.Cluster.IssueJoinToken(ctx, in.Body.Member, valid)
 	return &body[JoinToken]{JoinToken{Token: token, ExpiresAt: a.o.Now().Add(valid).UTC()}}, err
 }
 
@@ -215,8 +206,8 @@ func tokenLife(d futago.Duration, longest time.Duration) (time.Duration, error) 
 	return valid, nil
 }
 
-func listTokens(ctx context.Context, b Backend) ([]TokenView, error) {
-	tokens, err := b.Tokens(ctx)
+func listTokens(ctx context.Context, b service.Services) ([]TokenView, error) {
+	tokens, err := b.Accounts.Tokens(ctx)
 	list := make([]TokenView, len(tokens))
 	for i, t := range tokens {
 		list[i] = viewOfToken(t)

@@ -8,19 +8,8 @@ import (
 
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/batch"
 )
-
-// TriggerBackend is what the API needs of the manager for what starts sessions by itself.
-type TriggerBackend interface {
-	// Triggers are in the order of their names.
-	Triggers(ctx context.Context) ([]futago.TriggerStatus, error)
-	Trigger(ctx context.Context, name string) (futago.Trigger, error)
-	// PutTrigger creates a trigger or replaces one; the revision is as with PutJobUnit.
-	PutTrigger(ctx context.Context, a Actor, t futago.Trigger) error
-	DeleteTrigger(ctx context.Context, a Actor, name string) error
-	// PlanTriggers returns what all schedules have due from one time until before another.
-	PlanTriggers(ctx context.Context, from, until time.Time) (futago.TriggerPlan, error)
-}
 
 const (
 	triggersPath = "/api/v1/triggers"
@@ -51,7 +40,7 @@ func (a *API) triggerOperations(api huma.API) {
 		if until.Sub(from) > maxPlanned {
 			return nil, futago.Errorf(futago.CodeInvalid, "query.until: a plan is for at most %d days", maxPlanned/(24*time.Hour)).WithAction("request a shorter period")
 		}
-		p, err := a.backend(ctx).PlanTriggers(ctx, from, until)
+		p, err := a.services(ctx).Jobs.PlanTriggers(ctx, from, until, batch.PlanLimit{})
 		p.Starts = orEmpty(p.Starts)
 		return &body[futago.TriggerPlan]{p}, err
 	})

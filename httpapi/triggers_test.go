@@ -9,8 +9,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/site/service"
 )
 
 func (f *fake) Triggers(context.Context) (list []futago.TriggerStatus, _ error) {
@@ -33,18 +34,18 @@ func (f *fake) Trigger(_ context.Context, name string) (futago.Trigger, error) {
 	return futago.Trigger{}, futago.Errorf(futago.CodeNotFound, "trigger %q does not exist", name)
 }
 
-func (f *fake) PutTrigger(ctx context.Context, a httpapi.Actor, t futago.Trigger) error {
-	return f.propose(ctx, a, func() error { f.triggers = append(f.triggers, t); return nil })
+func (f *fake) SetTriggers(ctx context.Context, a service.Actor, list []futago.Trigger) ([]string, error) {
+	return nil, f.propose(ctx, a, func() error { f.triggers = append(f.triggers, list...); return nil })
 }
 
-func (f *fake) DeleteTrigger(ctx context.Context, a httpapi.Actor, name string) error {
+func (f *fake) DeleteTrigger(ctx context.Context, a service.Actor, name string) error {
 	if _, err := f.Trigger(ctx, name); err != nil {
 		return err
 	}
 	return f.propose(ctx, a, func() error { f.triggers = nil; return nil })
 }
 
-func (f *fake) PlanTriggers(_ context.Context, from, until time.Time) (futago.TriggerPlan, error) {
+func (f *fake) PlanTriggers(_ context.Context, from, until time.Time, _ batch.PlanLimit) (futago.TriggerPlan, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.plan = [2]time.Time{from, until}

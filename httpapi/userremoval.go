@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"slices"
 
@@ -17,7 +16,7 @@ func removeUser(ctx context.Context, w write) error {
 	request := resource.RequestOf(ctx)
 	var own []futago.Token
 	readOwn := func(ctx context.Context) (resource.Object, error) {
-		all, err := w.to.Tokens(ctx)
+		all, err := w.to.Accounts.Tokens(ctx)
 		own = tokensOf(w.name, all)
 		return resource.Object{Revision: fmt.Sprint(tokenTargets(own))}, err
 	}
@@ -25,15 +24,9 @@ func removeUser(ctx context.Context, w write) error {
 		if revoke {
 			request.RemovedToo = tokenTargets(own)
 		}
-		return w.to.DeleteUser(ctx, w.who, w.name)
+		return w.to.Accounts.DeleteUser(ctx, w.who, w.name)
 	}
-	var err error
-	if w.o.Services.Objects != nil {
-		err = w.amend(ctx, readOwn, remove)
-	} else {
-		own, err = removeUserInSteps(ctx, w, revoke)
-	}
-	if err != nil {
+	if err := w.amend(ctx, readOwn, remove); err != nil {
 		return err
 	}
 	for _, t := range own {
@@ -53,26 +46,6 @@ func tokenTargets(tokens []futago.Token) (list []resource.Target) {
 		list = append(list, resource.Target{Class: kinds.Tokens.Class, Name: t.ID})
 	}
 	return list
-}
-
-// removeUserInSteps is for another program's Backend, which changes one object at a time. It returns the user's tokens.
-func removeUserInSteps(ctx context.Context, w write, revoke bool) ([]futago.Token, error) {
-	all, err := w.to.Tokens(ctx)
-	if err == nil {
-		err = w.to.DeleteUser(ctx, w.who, w.name)
-	}
-	own := tokensOf(w.name, all)
-	if err != nil || !revoke {
-		return own, err
-	}
-	for _, t := range own {
-		part, sum := w.who, sha256.Sum256(append(w.who.Proposal[:], t.ID...))
-		copy(part.Proposal[:], sum[:])
-		if err := w.to.DeleteToken(ctx, part, t.ID); err != nil {
-			return nil, futago.Errorf(futago.CodeUnknown, "the user was removed, but API token %s may still be valid", t.ID).Wrap(err)
-		}
-	}
-	return own, nil
 }
 
 // tokensOf returns the tokens that a user has created, also by way of such a token. A token

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/internal/access/password"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/service"
 )
 
 const usersPath = "/api/v1/users"
@@ -44,11 +45,11 @@ func createUser(ctx context.Context, w write, n NewUser) (name string, _ UserVie
 		return "", UserView{}, err
 	}
 	u := futago.User{Name: n.Name, Role: n.Role, PasswordHash: hash}
-	return u.Name, viewOf(u), w.to.PutUser(ctx, w.who, u, true)
+	return u.Name, viewOf(u), w.to.Accounts.PutUser(ctx, w.who, u, true)
 }
 
-func listUsers(ctx context.Context, b Backend) ([]UserView, error) {
-	users, err := b.Users(ctx)
+func listUsers(ctx context.Context, b service.Services) ([]UserView, error) {
+	users, err := b.Accounts.Users(ctx)
 	list := make([]UserView, len(users))
 	for i, u := range users {
 		list[i] = viewOf(u)
@@ -57,7 +58,7 @@ func listUsers(ctx context.Context, b Backend) ([]UserView, error) {
 }
 
 func changeUser(ctx context.Context, w write, c UserChange) (UserView, error) {
-	u, err := w.to.User(ctx, w.name)
+	u, err := w.to.Accounts.User(ctx, w.name)
 	if err != nil {
 		return UserView{}, err
 	}
@@ -78,21 +79,21 @@ func changeUser(ctx context.Context, w write, c UserChange) (UserView, error) {
 			return UserView{}, err
 		}
 	}
-	current := func(ctx context.Context) (resource.Object, error) { return userSnapshot(ctx, w.viewFor(nil), w.name) }
+	current := func(ctx context.Context) (resource.Object, error) { return userSnapshot(ctx, w.o.Services, w.name) }
 	err = w.amend(ctx, current, func(ctx context.Context) (err error) {
-		u, err = w.to.User(ctx, w.name)
+		u, err = w.to.Accounts.User(ctx, w.name)
 		if err != nil {
 			return err
 		}
 		u.Role = cmp.Or(c.Role, u.Role)
 		u.PasswordHash = cmp.Or(hash, u.PasswordHash)
-		return w.to.PutUser(ctx, w.who, u, false)
+		return w.to.Accounts.PutUser(ctx, w.who, u, false)
 	})
 	return viewOf(u), err
 }
 
-func userSnapshot(ctx context.Context, b view, name string) (resource.Object, error) {
-	u, err := b.User(ctx, name)
+func userSnapshot(ctx context.Context, b service.Services, name string) (resource.Object, error) {
+	u, err := b.Accounts.User(ctx, name)
 	return maskedSnapshot(viewOf(u), u, err)
 }
 

@@ -18,11 +18,12 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/recovery/forecast"
+	"github.com/futago/futago/internal/site/service/servicetest"
 )
 
 // past is a manager that has a history of switches, and stands still.
 type past struct {
-	httpapi.Backend
+	servicetest.Empty
 	status   futago.ClusterStatus
 	switches []futago.Switch
 	fates    map[futago.MemberID][]futago.GroupFate
@@ -55,9 +56,9 @@ func (p *past) WhatIf(context.Context) (futago.Forecast, error) {
 func (p *past) serve(t *testing.T) (dir string) { return serve(t, p) }
 
 // serve serves a backend where the command line looks for this host's manager.
-func serve(t *testing.T, b httpapi.Backend) (dir string) {
+func serve(t *testing.T, b servicetest.All) (dir string) {
 	t.Helper()
-	api, err := httpapi.New(httpapi.Options{Backend: b, Gatherer: prometheus.NewRegistry(), Version: "test", Logger: slog.New(slog.DiscardHandler)})
+	api, err := httpapi.New(httpapi.Options{Services: servicetest.Of(b), Gatherer: prometheus.NewRegistry(), Version: "test", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}

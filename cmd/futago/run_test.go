@@ -17,8 +17,8 @@ import (
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/cmd/internal/program"
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // fleet is a manager whose nodes end runs in a way that the test has chosen.
@@ -37,7 +37,7 @@ type fleet struct {
 	live    chan futago.FacilityID // has nodes whose output is all sent; runs end after that
 }
 
-func (f *fleet) OrderRuns(_ context.Context, a httpapi.Actor, b futago.RunBatch, targets []futago.FacilityID) (o httpapi.OrderedRuns, err error) {
+func (f *fleet) OrderRuns(_ context.Context, a service.Actor, b futago.RunBatch, targets []futago.FacilityID) (o service.OrderedRuns, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.orders = append(f.orders, b.Name); f.doubts > 0 {
@@ -101,7 +101,7 @@ func (f *fleet) Run(_ context.Context, name string) (futago.Run, error) {
 	return futago.Run{}, futago.Errorf(futago.CodeNotFound, "run %q does not exist", name)
 }
 
-func (f *fleet) StopRuns(_ context.Context, _ httpapi.Actor, name string, _ bool) error {
+func (f *fleet) StopRuns(_ context.Context, _ service.Actor, name string, _ bool) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.stopped = append(f.stopped, name)

@@ -8,8 +8,9 @@ import (
 	"time"
 
 	"github.com/futago/futago/cmd/internal/program"
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // stage is a manager with one session, which goes on with each look at it.
@@ -23,17 +24,17 @@ type stage struct {
 
 func (s *stage) JobUnit(context.Context, futago.JobID) (futago.JobUnit, error) { return s.unit, nil }
 
-func (s *stage) StartSession(context.Context, httpapi.Actor, futago.JobStart) (string, error) {
-	return "k3f9", nil
+func (s *stage) StartDays(context.Context, service.Actor, batch.BusinessDays) (batch.StartedDays, error) {
+	return batch.StartedDays{Days: []batch.StartedDay{{Session: "k3f9"}}}, nil
 }
 
 func (s *stage) Session(context.Context, string) (futago.SessionDetail, error) {
 	return s.acts[min(int(s.looks.Add(1)), len(s.acts))-1], nil
 }
 
-func (s *stage) OperateSession(_ context.Context, _ httpapi.Actor, op futago.JobOperation) error {
+func (s *stage) OperateSession(_ context.Context, _ service.Actor, op futago.JobOperation) (string, error) {
 	s.asked = op
-	return nil
+	return op.Session, nil
 }
 
 func (s *stage) VerifyRead(context.Context) error { return nil }

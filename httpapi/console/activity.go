@@ -44,8 +44,8 @@ type nextStart struct {
 
 // nextStarts returns the earliest of the triggers' next starts.
 func (c *console) nextStarts(ctx context.Context) (list []nextStart) {
-	reader := c.triggers
-	if reader == nil || !c.reads("triggers") {
+	reader := c.o.Services.Jobs
+	if !c.reads("triggers") {
 		return nil
 	}
 	triggers, _ := reader.Triggers(ctx) // the schedule's page reports the error
@@ -71,8 +71,8 @@ func (c *console) activity(ctx context.Context) (a activity, _ error) {
 }
 
 func (c *console) eventRate(ctx context.Context) *eventRate {
-	first, err1 := c.o.Backend.Events(ctx, futago.EventQuery{From: c.o.Now().Add(-ratePeriod), Ascending: true, Limit: 1})
-	last, err2 := c.o.Backend.Events(ctx, futago.EventQuery{Limit: 1})
+	first, err1 := c.o.Services.Events.Events(ctx, futago.EventQuery{From: c.o.Now().Add(-ratePeriod), Ascending: true, Limit: 1})
+	last, err2 := c.o.Services.Events.Events(ctx, futago.EventQuery{Limit: 1})
 	switch {
 	case err1 != nil || err2 != nil || !first.Complete:
 		return nil
@@ -89,7 +89,7 @@ func (c *console) recentJobs(ctx context.Context) *recentJobs {
 	}
 	jobs, since := &recentJobs{Open: len(open.list)}, c.o.Now().Add(-24*time.Hour)
 	for result, count := range map[string]*int{"succeeded": &jobs.Well, "failed": &jobs.Failed, "skipped": &jobs.Skipped} {
-		page, err := c.o.Backend.Sessions(ctx, futago.SessionQuery{Result: result, From: since, Limit: futago.MaxPage})
+		page, err := c.o.Services.Jobs.Sessions(ctx, futago.SessionQuery{Result: result, From: since, Limit: futago.MaxPage})
 		if err != nil {
 			return nil
 		}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // roster is all agents, the worst first, made for many pages.
@@ -72,9 +73,9 @@ func (r *roster) silentOf(node futago.FacilityID) (silent []*agentRow) {
 }
 
 // callRoll returns what asks for all agents.
-func callRoll(b Backend) func(context.Context) (*roster, error) {
+func callRoll(b service.Services) func(context.Context) (*roster, error) {
 	return func(ctx context.Context) (*roster, error) {
-		list, err := b.Agents(ctx)
+		list, err := b.Agents.Agents(ctx)
 		r := &roster{agents: make([]agentRow, len(list)), serving: make(map[futago.FacilityID][]*agentRow, len(list))}
 		for i, a := range list {
 			r.agents[i] = agentRow{a, gradeOf(&a)}

@@ -67,9 +67,6 @@ func alertID(text string) (uint64, error) {
 
 func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	reader := c.o.Services.Alerts
-	if reader == nil {
-		return errNoAlerts
-	}
 	id, err := alertID(chi.URLParam(r, "id"))
 	if err != nil {
 		return err
@@ -78,7 +75,7 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	if err != nil {
 		return err
 	}
-	x, err := c.o.Backend.Repository(r.Context())
+	x, err := c.o.Services.Nodes.Repository(r.Context())
 	if err != nil {
 		return err
 	}
@@ -91,7 +88,7 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	b.Others = open.where(func(o *alertRow) bool { return o.Node == a.Node && a.Node != "" && o.ID != id })
 	b.Others = c.withLatestOfFirst(r.Context(), b.Others, briefRows)
 	if a.Event != 0 && a.Source == alert.FromRule && c.reads("events") {
-		if e, err := c.o.Backend.Event(r.Context(), a.Event); err == nil { // it may have expired
+		if e, err := c.o.Services.Events.Event(r.Context(), a.Event); err == nil { // it may have expired
 			e = community.Event(who.Role, e)
 			b.Cause = trapview.Line(&e.Trap)
 		}
@@ -119,7 +116,7 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 func (c *console) findOrigin(ctx context.Context, b *alertBody) {
 	kind := map[alert.Source]resource.Kind{alert.FromMonitor: monitoring.Monitors, alert.FromRule: eventrule.Rules}[b.Source]
 	reader := c.o.Services.Objects
-	if reader == nil || kind == nil || !c.reads(kind.Describe().Plural) {
+	if kind == nil || !c.reads(kind.Describe().Plural) {
 		return
 	}
 	var origin struct{ Runbook string }

@@ -95,7 +95,7 @@ func (c *console) alertsOfPlaces(ctx context.Context, q alert.Query) (alertList,
 		q.On = strings.Trim(q.On, ", ")
 		return c.readAlerts(ctx, q)
 	}
-	x, err := c.o.Backend.Repository(ctx)
+	x, err := c.o.Services.Nodes.Repository(ctx)
 	if err != nil {
 		return alertList{}, err
 	}
@@ -206,7 +206,7 @@ func (c *console) operateAlerts(w http.ResponseWriter, r *http.Request, _ Caller
 		return err
 	}
 	f := r.PostForm
-	if _, err := c.o.Changes(r, f.Get("key")); err != nil {
+	if _, err := c.actor(r); err != nil {
 		return err
 	}
 	op := alert.Operation{Action: f.Get("verb"), Comment: f.Get("comment")}
@@ -248,9 +248,6 @@ func (c *console) operateAlerts(w http.ResponseWriter, r *http.Request, _ Caller
 }
 
 func (c *console) applyToAlerts(r *http.Request, op alert.Operation) error {
-	if c.o.Services.Alerts == nil {
-		return errNoAlerts
-	}
 	by, err := c.actor(r)
 	if err != nil {
 		return err

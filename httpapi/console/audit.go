@@ -19,7 +19,7 @@ type auditBody struct {
 
 func (c *console) auditPage(w http.ResponseWriter, r *http.Request, who Caller) (err error) {
 	reader := c.o.Services.Accounts
-	if reader == nil || who.Role != futago.RoleAdmin {
+	if who.Role != futago.RoleAdmin {
 		return futago.Errorf(futago.CodeForbidden, "only admins may read the audit trail")
 	}
 	form := r.URL.Query()

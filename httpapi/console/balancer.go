@@ -8,10 +8,9 @@ import (
 
 func (c *console) balancerPage(w http.ResponseWriter, r *http.Request, who Caller) (err error) {
 	var list []lb.Service
-	if reader := c.o.Services.Groups; reader != nil {
-		if list, err = reader.VirtualServices(r.Context(), r.URL.Query().Get("service")); err != nil {
-			return err
-		}
+	reader := c.o.Services.Groups
+	if list, err = reader.VirtualServices(r.Context(), r.URL.Query().Get("service")); err != nil {
+		return err
 	}
 	return c.show(w, r, "lb", page{Title: "Load balancer", Nav: "/lb", Caller: who, Body: list})
 }

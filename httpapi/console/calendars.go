@@ -13,7 +13,7 @@ import (
 )
 
 func (c *console) calendarsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	list, err := c.o.Backend.Calendars(r.Context())
+	list, err := c.o.Services.Calendars.Calendars(r.Context())
 	if err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ const monthLayout = "2006-01"
 
 func (c *console) calendarPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	name := chi.URLParam(r, "name")
-	list, err := c.o.Backend.Calendars(r.Context())
+	list, err := c.o.Services.Calendars.Calendars(r.Context())
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func (c *console) calendarPage(w http.ResponseWriter, r *http.Request, who Calle
 		month = today.UTC()
 	}
 	b.Month = time.Date(month.Year(), month.Month(), 1, 0, 0, 0, 0, time.UTC)
-	days, err := c.o.Backend.CalendarMonth(r.Context(), name, futago.DateOf(b.Month))
+	days, err := c.o.Services.Calendars.CalendarMonth(r.Context(), name, futago.DateOf(b.Month))
 	if err != nil {
 		return err
 	}

@@ -38,12 +38,12 @@ func (c *console) changes(w http.ResponseWriter, r *http.Request, who Caller) er
 	rc := http.NewResponseController(w)
 	send := func(name string) bool {
 		_ = rc.SetWriteDeadline(time.Now().Add(writeWithin)) // a recorder of a test has none
-		_, err := fmt.Fprintf(w, "event: %s\ndata: %s\n\n", name, c.o.Backend.Member())
+		_, err := fmt.Fprintf(w, "event: %s\ndata: %s\n\n", name, c.o.Services.Cluster.Member())
 		return err == nil && rc.Flush() == nil
 	}
 	ctx := r.Context()
-	changed := c.o.Backend.Subscribe(ctx)
-	work := c.o.Backend.RunChanges()
+	changed := c.o.Services.Events.Subscribe(ctx)
+	work := c.o.Services.Runs.RunChanges()
 	status := time.NewTicker(statusEvery)
 	defer status.Stop()
 	check := time.NewTicker(checkEvery)
@@ -66,7 +66,7 @@ func (c *console) changes(w http.ResponseWriter, r *http.Request, who Caller) er
 				return nil
 			}
 			ok = send("events")
-			if now := c.o.Backend.RunChanges(); now != work {
+			if now := c.o.Services.Runs.RunChanges(); now != work {
 				work = now
 				ok = ok && send("jobs")
 			}

@@ -16,11 +16,11 @@ type shownRun struct {
 }
 
 func (c *console) shownRun(ctx context.Context, name string) (shownRun, error) {
-	run, err := c.o.Backend.Run(ctx, name)
+	run, err := c.o.Services.Runs.Run(ctx, name)
 	if err != nil {
 		return shownRun{}, err
 	}
-	x, err := c.o.Backend.Repository(ctx)
+	x, err := c.o.Services.Nodes.Repository(ctx)
 	if err != nil {
 		return shownRun{}, err
 	}

@@ -18,7 +18,7 @@ func (c *console) checklistPart(w http.ResponseWriter, r *http.Request, who Call
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	b := c.o.Services.Objects
-	if c.o.Role != nil || b == nil || !who.Role.Allows(futago.RoleOperator) || len(r.CookiesNamed(checklistCookie)) > 0 {
+	if c.o.Role != nil || !who.Role.Allows(futago.RoleOperator) || len(r.CookiesNamed(checklistCookie)) > 0 {
 		return nil
 	}
 	has := map[string]bool{"admin": who.Role == futago.RoleAdmin}

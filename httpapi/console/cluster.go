@@ -12,18 +12,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// forecaster and clusterOperator are optional parts of Backend and Changes.
-type (
-	forecaster interface {
-		WhatIf(ctx context.Context) (futago.Forecast, error)
-	}
-	clusterOperator interface {
-		SwitchLeader(ctx context.Context) error
-		PutMaintenance(ctx context.Context, m futago.Maintenance, force bool) error
-		EndMaintenance(ctx context.Context, member futago.MemberID) error
-	}
-)
-
 const (
 	shownSwitches = 20
 	maxReason     = 200 // characters, as in the REST API
@@ -39,13 +27,6 @@ type clusterBody struct {
 	Before, Older uint64
 	// Fingerprint is that of the cluster's CA, which a joining host asks to compare.
 	Fingerprint string
-}
-
-func (c *console) whatIf(ctx context.Context) (futago.Forecast, error) {
-	if f := c.forecaster; f != nil {
-		return f.WhatIf(ctx)
-	}
-	return futago.Forecast{}, nil
 }
 
 // clusterPage never fails, because it is needed most when the database or the leader is missing.
@@ -64,7 +45,7 @@ func (c *console) clusterPage(w http.ResponseWriter, r *http.Request, who Caller
 	}
 	if wants("history") {
 		b.Before, _ = strconv.ParseUint(r.URL.Query().Get("before"), 10, 64) // else the first page
-		if b.Switches, err = c.o.Backend.Switches(r.Context(), b.Before, shownSwitches+1); err != nil {
+		if b.Switches, err = c.o.Services.Cluster.Switches(r.Context(), b.Before, shownSwitches+1); err != nil {
 			b.NoSwitches = asError(err)
 		}
 		if len(b.Switches) > shownSwitches {
@@ -85,22 +66,22 @@ func (c *console) operateCluster(w http.ResponseWriter, r *http.Request, _ Calle
 		return err
 	}
 	f := r.PostForm
-	by, err := c.o.Changes(r, f.Get("key"))
+	by, err := c.o.Actor(r, f.Get("key"), futago.RoleAdmin)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), changeLimit)
 	defer cancel()
-	operator, ok := by.(clusterOperator)
-	leader, _ := c.o.Backend.Leader()
+	cluster := c.o.Services.Cluster
+	leader, _ := cluster.Leader()
 	switch member, verb := futago.MemberID(f.Get("host")), f.Get("verb"); {
-	case !ok || member != futago.MemberA && member != futago.MemberB:
+	case member != futago.MemberA && member != futago.MemberB:
 		err = errNoAction()
 	case verb == "switch" && member == leader: // a second click must not switch back
 	case verb == "switch":
-		err = operator.SwitchLeader(ctx)
+		err = cluster.SwitchLeader(ctx, by)
 	case verb == "end-maintenance":
-		err = operator.EndMaintenance(ctx, member)
+		err = cluster.EndMaintenance(ctx, by, member)
 	case verb == "maintenance":
 		var length futago.Duration
 		reason := typed(f.Get("reason"))
@@ -110,7 +91,7 @@ func (c *console) operateCluster(w http.ResponseWriter, r *http.Request, _ Calle
 		if utf8.RuneCountInString(reason) > maxReason {
 			return futago.Errorf(futago.CodeInvalid, "the reason is longer than %d characters", maxReason)
 		}
-		err = operator.PutMaintenance(ctx, futago.Maintenance{Member: member, Until: c.o.Now().Add(length.D()), Reason: reason}, f.Has("force"))
+		_, err = cluster.PutMaintenance(ctx, by, futago.Maintenance{Member: member, Until: c.o.Now().Add(length.D()), Reason: reason}, f.Has("force"))
 	default:
 		err = errNoAction()
 	}
@@ -232,9 +213,6 @@ func measured(parts ...futago.Duration) string {
 }
 
 func (c *console) fingerprint() string {
-	if c.o.Services.Agents == nil {
-		return ""
-	}
 	block, _ := pem.Decode(c.o.Services.Agents.ClusterCA())
 	if block == nil {
 		return ""

@@ -34,42 +34,6 @@ import (
 	"github.com/futago/futago/internal/text/lazy"
 )
 
-// Backend is what the pages read. It is a part of the API's.
-type Backend interface {
-	Status(ctx context.Context) (futago.ClusterStatus, error)
-	Member() futago.MemberID
-	Leader() (member futago.MemberID, api string)
-	Events(ctx context.Context, q futago.EventQuery) (futago.EventPage, error)
-	Event(ctx context.Context, id uint64) (futago.Event, error)
-	Subscribe(ctx context.Context) <-chan struct{}
-	Switches(ctx context.Context, before uint64, limit int) ([]futago.Switch, error)
-
-	// RunChanges counts the commits that changed runs or sessions of jobs.
-	RunChanges() uint64
-	Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error)
-	Session(ctx context.Context, id string) (futago.SessionDetail, error)
-	Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage, error)
-	Run(ctx context.Context, name string) (futago.Run, error)
-	JobUnits(ctx context.Context) ([]futago.JobUnitHead, error)
-	JobUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, error)
-	PlanJobs(ctx context.Context, s futago.JobStart, at time.Time) ([]futago.JobStep, error)
-
-	Agents(ctx context.Context) ([]futago.AgentStatus, error)
-	Repository(ctx context.Context) (*node.Index, error)
-	Calendars(ctx context.Context) ([]futago.CalendarState, error)
-	CalendarMonth(ctx context.Context, name string, of futago.Date) ([]futago.CalendarDay, error)
-
-	Groups(ctx context.Context) ([]futago.GroupStatus, error)
-	GroupHosts(ctx context.Context) ([]futago.GroupHostState, error)
-}
-
-// Changes is what forms can change, in the name of the caller.
-type Changes interface {
-	StartSession(ctx context.Context, s futago.JobStart) (id string, err error)
-	OperateSession(ctx context.Context, op futago.JobOperation) error
-	OperateGroup(ctx context.Context, name string, w futago.GroupWord) error
-}
-
 // Caller is who looks at a page.
 type Caller struct {
 	Name string
@@ -78,15 +42,11 @@ type Caller struct {
 	Check func(context.Context) error
 }
 
-// Options are what Mount needs. All fields are needed but Services, Role, Actor and SSO.
+// Options are what Mount needs. All fields are needed but Role and SSO.
 type Options struct {
-	Backend Backend
-	// Services have the same limits as Backend. Other programs leave them empty.
 	Services service.Services
-	// Role is the custom role that sets those limits, or nil.
+	// Role is the custom role that limits the services, or nil.
 	Role customRole
-	// Actor is Changes for a form that calls Services.
-	Actor func(r *http.Request, key string) (service.Actor, error)
 	// SignIn checks a password and sets the session's cookie; SignOut removes it.
 	SignIn  func(w http.ResponseWriter, r *http.Request, name, password string) error
 	SignOut func(w http.ResponseWriter)
@@ -94,16 +54,16 @@ type Options struct {
 	SSO sso.Browser
 	// Caller authenticates a request.
 	Caller func(r *http.Request) (Caller, error)
-	// Changes admits the sender of a form, which has been parsed, if they may change something
-	// here. Key was made for the form: sent twice, it takes effect once.
-	Changes func(r *http.Request, key string) (Changes, error)
-	// Timeline reads a page of the timeline for the caller of a request. It may be nil.
+	// Actor admits the sender of a form, which has been parsed, if they have a role and this manager
+	// takes the change. Key was made for the form: sent twice, it takes effect once.
+	Actor func(r *http.Request, key string, need futago.Role) (service.Actor, error)
+	// Timeline reads a page of the timeline for the caller of a request.
 	Timeline func(r *http.Request, q timeline.Query, zone *time.Location) (timeline.Page, error)
-	// Objects lists a kind as its REST route does for the caller of a request. It may be nil.
+	// Objects lists a kind as its REST route does for the caller of a request.
 	Objects func(r *http.Request, k resource.Kind) ([]json.RawMessage, error)
-	// Proposal returns what a scan proposes, or nil while that runs. It may be nil.
+	// Proposal returns what a scan proposes, or nil while that runs.
 	Proposal func(r *http.Request, scan uint64) (*discovery.ScanProposal, error)
-	// Situations returns what they are read from, for the caller of a request. It may be nil.
+	// Situations returns what they are read from, for the caller of a request.
 	Situations func(ctx context.Context) situation.Source
 	// Stream takes one of the places for live streams.
 	Stream func() (release func(), err error)
@@ -119,7 +79,6 @@ type console struct {
 	o      Options
 	log    *slog.Logger
 	routes chi.Routes
-	released
 	status *shared[futago.ClusterStatus]
 	open   *shared[openSessions]
 	agents *shared[*roster]
@@ -137,17 +96,17 @@ type console struct {
 // Mount adds the console's routes.
 func Mount(r chi.Router, o Options) {
 	c := &console{
-		o: o, log: o.Logger.With("component", "console"), routes: r, released: releasedOf(o.Backend),
-		status: &shared[futago.ClusterStatus]{ask: o.Backend.Status, now: o.Now},
-		open:   &shared[openSessions]{ask: lookAtOpen(o.Backend), now: o.Now, version: o.Backend.RunChanges},
-		agents: &shared[*roster]{ask: callRoll(o.Backend), now: o.Now, rest: 10},
+		o: o, log: o.Logger.With("component", "console"), routes: r,
+		status: &shared[futago.ClusterStatus]{ask: o.Services.Cluster.Status, now: o.Now},
+		open:   &shared[openSessions]{ask: lookAtOpen(o.Services), now: o.Now, version: o.Services.Runs.RunChanges},
+		agents: &shared[*roster]{ask: callRoll(o.Services), now: o.Now, rest: 10},
 	}
 	c.alerts = &shared[alertList]{ask: func(ctx context.Context) (alertList, error) { return c.readAlerts(ctx, alert.Query{}) }, now: o.Now, rest: 10}
 	c.summary = &shared[monitoring.Summary]{ask: c.readSummary, now: o.Now, rest: 10}
 	c.recent = &shared[activity]{ask: c.activity, now: o.Now, rest: 10}
 	c.unused = &shared[map[string]bool]{ask: c.unusedPages, now: o.Now, rest: 100}
 	c.shareSituations()
-	c.forecast = &shared[futago.Forecast]{ask: c.whatIf, now: o.Now}
+	c.forecast = &shared[futago.Forecast]{ask: o.Services.Cluster.WhatIf, now: o.Now}
 	r.Group(func(r chi.Router) {
 		r.Use(http.NewCrossOriginProtection().Handler)
 		for name := range assets() {
@@ -254,7 +213,7 @@ func (c *console) catchesUp(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	objects := c.o.Services.Objects
-	return objects != nil && objects.CatchUp(ctx) == nil
+	return objects.CatchUp(ctx) == nil
 }
 
 // statusOf are the codes that a page may meet.
@@ -301,7 +260,7 @@ type problemBody struct {
 
 // render writes a page whole or not at all.
 func (c *console) render(w http.ResponseWriter, status int, name string, p page) {
-	p.Member, p.Version, p.Zone = c.o.Backend.Member(), c.o.Version, "UTC"
+	p.Member, p.Version, p.Zone = c.o.Services.Cluster.Member(), c.o.Version, "UTC"
 	if status == http.StatusServiceUnavailable {
 		w.Header().Set("Retry-After", "1")
 	}
@@ -331,7 +290,7 @@ func (c *console) show(w http.ResponseWriter, r *http.Request, name string, p pa
 // addReaders lets a page's templates read the nodes and the situations.
 func (c *console) addReaders(p *page, r *http.Request) {
 	ctx := r.Context()
-	p.nodes = sync.OnceValues(func() (*node.Index, error) { return c.o.Backend.Repository(ctx) })
+	p.nodes = sync.OnceValues(func() (*node.Index, error) { return c.o.Services.Nodes.Repository(ctx) })
 	p.situations = c.situationsFor(r)
 }
 

@@ -6,16 +6,12 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/dashboard"
 	"github.com/futago/futago/internal/replica/record"
 )
 
 func (c *console) dashboardsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	reader := c.o.Services.Objects
-	if reader == nil {
-		return futago.Errorf(futago.CodeNotFound, "this server has no metric history")
-	}
 	objects, err := reader.ListObjects(r.Context(), dashboard.Dashboards, record.Range{})
 	list := make([]dashboard.Dashboard, len(objects))
 	for i := 0; i < len(objects) && err == nil; i++ {

@@ -12,12 +12,13 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/internal/site/display"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // displayPage serves a display whose link has been verified. The console's backend has its role.
 func (c *console) displayPage(w http.ResponseWriter, r *http.Request) {
 	visit := display.VisitOf(r.Context())
-	if visit == nil || c.o.Services.Monitors == nil {
+	if visit == nil {
 		http.NotFound(w, r)
 		return
 	}
@@ -96,12 +97,12 @@ func (b *statusPageBody) Day(h display.History, i int) string {
 
 func (c *console) statusPage(w http.ResponseWriter, r *http.Request, visit *display.Visit) {
 	source := display.Source{
-		Nodes: c.o.Backend.Repository, Statuses: c.o.Services.Monitors.MonitorStatus, Calendars: c.o.Backend.Calendars, Now: c.o.Now,
+		Nodes: c.o.Services.Nodes.Repository, Statuses: c.o.Services.Monitors.MonitorStatus, Calendars: c.o.Services.Calendars.Calendars, Now: c.o.Now,
 		Silences: func(ctx context.Context) ([]alert.Silence, error) {
-			return storedObjects(ctx, c.o.Services.Objects, alert.Silences)
+			return service.All(ctx, c.o.Services.Objects, alert.Silences)
 		},
 		Monitors: func(ctx context.Context) ([]monitoring.Monitor, error) {
-			return storedObjects(ctx, c.o.Services.Objects, monitoring.Monitors)
+			return service.All(ctx, c.o.Services.Objects, monitoring.Monitors)
 		},
 		Availability: func(ctx context.Context, p report.Period, q report.Query) (report.Availability, error) {
 			history, err := c.o.Services.Monitors.MetricHistory(ctx)

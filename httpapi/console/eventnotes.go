@@ -12,15 +12,14 @@ import (
 
 // mayNote reports whether the caller gets the form that confirms events.
 func (c *console) mayNote(who Caller) bool {
-	return c.o.Services.Alerts != nil && who.Role.Allows(futago.RoleOperator)
+	return who.Role.Allows(futago.RoleOperator)
 }
 
 func (c *console) eventRows(ctx context.Context, who Caller, events ...futago.Event) (rows []eventRow, err error) {
 	notes, selectable := make([]eventnote.View, len(events)), c.mayNote(who)
-	if reader := c.o.Services.Alerts; reader != nil {
-		if notes, err = reader.EventNotes(ctx, events); err != nil {
-			return nil, err
-		}
+	reader := c.o.Services.Alerts
+	if notes, err = reader.EventNotes(ctx, events); err != nil {
+		return nil, err
 	}
 	for i, e := range events {
 		row := rowOf(community.Event(who.Role, e))
@@ -39,9 +38,6 @@ func (c *console) noteEvents(w http.ResponseWriter, r *http.Request, _ Caller) e
 		return err
 	}
 	writer := c.o.Services.Alerts
-	if writer == nil {
-		return futago.Errorf(futago.CodeNotFound, "this server has no event notes")
-	}
 	op := eventnote.Operation{Action: r.PostForm.Get("verb"), Comment: r.PostForm.Get("comment")}
 	for _, text := range r.PostForm["event"] {
 		id, err := strconv.ParseUint(text, 10, 64)

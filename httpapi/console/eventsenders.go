@@ -44,9 +44,6 @@ func newRuleLink(r eventrule.Rule) string {
 }
 
 func (c *console) sendersPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	if c.o.Services.Alerts == nil {
-		return futago.Errorf(futago.CodeNotFound, "this server has no %s", "events")
-	}
 	largest, err := c.o.Services.Alerts.LargestSenders(r.Context(), volume.Query{Limit: listedSenders})
 	if err != nil {
 		return err
@@ -57,7 +54,7 @@ func (c *console) sendersPage(w http.ResponseWriter, r *http.Request, who Caller
 
 // discardColumns has the counts of the rules that discard, if there are any.
 func (c *console) discardColumns(r *http.Request, rules []listedObject) ([]column[listedObject], error) {
-	if c.o.Services.Alerts == nil || !slices.ContainsFunc(rules, func(o listedObject) bool { return o.field("discard") != "" }) {
+	if !slices.ContainsFunc(rules, func(o listedObject) bool { return o.field("discard") != "" }) {
 		return nil, nil
 	}
 	counts, err := c.o.Services.Alerts.DiscardCounts(r.Context())

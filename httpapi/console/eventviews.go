@@ -30,7 +30,7 @@ const (
 // eachEvent visits the events of a search, newest first, and reports whether those were all.
 func (c *console) eachEvent(ctx context.Context, q futago.EventQuery, limit int, visit func(futago.Event) error) (all bool, err error) {
 	for q.Limit, q.Before = futago.MaxPage, 0; limit > 0; {
-		page, err := c.o.Backend.Events(ctx, q)
+		page, err := c.o.Services.Events.Events(ctx, q)
 		for i := 0; err == nil && i < len(page.Events); i++ {
 			err = visit(page.Events[i])
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // exceptionAction is what a button or the threshold dialog does to a monitor.
@@ -85,7 +86,7 @@ func (b *alertBody) Actions() itemActions {
 }
 
 func (c *console) exceptionsOf(ctx context.Context, nodes *node.Index, node futago.FacilityID) ([]monitoring.Exception, error) {
-	monitors, err := storedObjects(ctx, c.o.Services.Objects, monitoring.Monitors)
+	monitors, err := service.All(ctx, c.o.Services.Objects, monitoring.Monitors)
 	list := []monitoring.Exception{}
 	for i := range monitors {
 		list = append(list, monitoring.Exceptions{Monitor: &monitors[i], Nodes: nodes, Node: node}.List()...)
@@ -94,7 +95,7 @@ func (c *console) exceptionsOf(ctx context.Context, nodes *node.Index, node futa
 }
 
 func (c *console) nodeExceptions(w http.ResponseWriter, r *http.Request, _ Caller) error {
-	nodes, err := c.o.Backend.Repository(r.Context())
+	nodes, err := c.o.Services.Nodes.Repository(r.Context())
 	if err != nil {
 		return err
 	}
@@ -107,11 +108,8 @@ func (c *console) nodeExceptions(w http.ResponseWriter, r *http.Request, _ Calle
 
 // requestedExceptions returns those of a request's node and monitor, and the monitor's revision.
 func (c *console) requestedExceptions(r *http.Request) (e monitoring.Exceptions, revision string, err error) {
-	if c.o.Services.Objects == nil {
-		return e, "", futago.Errorf(futago.CodeNotFound, "this server has no monitors")
-	}
 	e = monitoring.Exceptions{Monitor: &monitoring.Monitor{}, Node: futago.FacilityID(chi.URLParam(r, "id"))}
-	e.Nodes, err = c.o.Backend.Repository(r.Context())
+	e.Nodes, err = c.o.Services.Nodes.Repository(r.Context())
 	if err != nil {
 		return e, "", err
 	}

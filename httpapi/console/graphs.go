@@ -51,9 +51,6 @@ type monitorRow struct {
 // monitorsOf returns nil if the reader may not see monitors.
 func (c *console) monitorsOf(ctx context.Context, node futago.FacilityID) *monitorsBody {
 	reader := c.o.Services.Monitors
-	if reader == nil {
-		return nil
-	}
 	if _, err := reader.MetricHistory(ctx); err != nil {
 		return nil
 	}
@@ -203,7 +200,7 @@ func (ch *chart) describe(ctx context.Context, reader service.Objects, nodes *no
 func (c *console) markers(ctx context.Context, node futago.FacilityID, g *graphs) error {
 	reader := c.o.Services.Alerts
 	for _, q := range []alert.Query{{Cursor: beforeFirstAlert}, {Resolved: true}} {
-		if reader == nil || len(g.Charts) == 0 {
+		if len(g.Charts) == 0 {
 			break
 		}
 		q.On, q.Limit = string(node), maxMarkers
@@ -226,9 +223,6 @@ func (c *console) markers(ctx context.Context, node futago.FacilityID, g *graphs
 
 func (c *console) nodeGraphs(w http.ResponseWriter, r *http.Request, _ Caller) error {
 	reader := c.o.Services.Monitors
-	if reader == nil {
-		return futago.Errorf(futago.CodeNotFound, "this server has no metric history")
-	}
 	ctx, cancel := context.WithTimeout(r.Context(), graphLimit)
 	defer cancel()
 	node := futago.FacilityID(chi.URLParam(r, "id"))

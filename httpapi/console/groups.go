@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/mirror"
@@ -107,11 +108,11 @@ func (b groupsBody) Defined() bool {
 }
 
 func (c *console) groupsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	list, err := c.o.Backend.Groups(r.Context())
+	list, err := c.o.Services.Groups.Groups(r.Context())
 	if err != nil {
 		return err
 	}
-	hosts, err := c.o.Backend.GroupHosts(r.Context())
+	hosts, err := c.o.Services.Groups.GroupHosts(r.Context())
 	if err != nil {
 		return err
 	}
@@ -154,7 +155,7 @@ func (c *console) groupPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		return c.show(w, r, "group", page{Title: "Group", Name: b.Name, Nav: "/groups", Caller: who, Body: b})
 	}
 	if b.Name == futago.ManagersGroup {
-		list, err := c.o.Backend.Switches(r.Context(), 0, pageSize)
+		list, err := c.o.Services.Cluster.Switches(r.Context(), 0, pageSize)
 		if err != nil {
 			return err
 		}
@@ -165,7 +166,7 @@ func (c *console) groupPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	}
 	q := futago.GroupHistory(b.Name)
 	q.Limit = 2 * pageSize
-	p, err := c.o.Backend.Events(r.Context(), q)
+	p, err := c.o.Services.Events.Events(r.Context(), q)
 	if err != nil {
 		return err
 	}
@@ -182,14 +183,15 @@ func (c *console) operateGroup(w http.ResponseWriter, r *http.Request, _ Caller)
 	if err := readForm(w, r, maxForm); err != nil {
 		return err
 	}
-	by, err := c.o.Changes(r, r.PostForm.Get("key"))
+	verb, host, _ := strings.Cut(r.PostForm.Get("verb"), " ")
+	name, word := chi.URLParam(r, "name"), futago.GroupWord{Verb: futago.GroupVerb(verb), Host: futago.MemberID(host)}
+	by, err := c.o.Actor(r, r.PostForm.Get("key"), rest.GroupOperator(name, word))
 	if err != nil {
 		return err
 	}
-	verb, host, _ := strings.Cut(r.PostForm.Get("verb"), " ")
 	ctx, cancel := context.WithTimeout(r.Context(), changeLimit)
 	defer cancel()
-	if err := by.OperateGroup(ctx, chi.URLParam(r, "name"), futago.GroupWord{Verb: futago.GroupVerb(verb), Host: futago.MemberID(host)}); err != nil {
+	if err := c.o.Services.Groups.OperateGroup(ctx, by, name, word); err != nil {
 		return err
 	}
 	http.Redirect(w, r, "/groups", http.StatusSeeOther)

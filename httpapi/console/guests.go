@@ -2,15 +2,10 @@ package console
 
 import (
 	"net/http"
-
-	"github.com/futago/futago/internal/futago"
 )
 
 func (c *console) guestsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	reader := c.o.Services.Groups
-	if reader == nil {
-		return futago.Errorf(futago.CodeNotFound, "guest probes are not available here")
-	}
 	list, err := reader.GuestStatus(r.Context(), r.URL.Query().Get("guest"))
 	if err != nil {
 		return err

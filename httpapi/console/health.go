@@ -152,9 +152,6 @@ const beforeFirstAlert = math.MaxUint64
 // readAlerts returns the status of nodes and scopes only for the empty query, and with OwnStatus.
 func (c *console) readAlerts(ctx context.Context, q alert.Query) (list alertList, _ error) {
 	reader := c.o.Services.Alerts
-	if reader == nil {
-		return list, errNoAlerts
-	}
 	if q != (alert.Query{}) && !q.Resolved && !q.OwnStatus {
 		q.Cursor = cmp.Or(q.Cursor, beforeFirstAlert)
 	}
@@ -162,7 +159,7 @@ func (c *console) readAlerts(ctx context.Context, q alert.Query) (list alertList
 	if q.Resolved {
 		q.Limit = maxResolved
 	}
-	x, err := c.o.Backend.Repository(ctx)
+	x, err := c.o.Services.Nodes.Repository(ctx)
 	if err != nil {
 		return list, err
 	}
@@ -223,9 +220,6 @@ func countPriorities(rows []*alertRow) stateCounts {
 
 // unhandledPart is the count in the top bar.
 func (c *console) unhandledPart(w http.ResponseWriter, r *http.Request, _ Caller) error {
-	if c.o.Services.Alerts == nil {
-		return nil
-	}
 	open, err := c.alerts.get(r.Context())
 	if err == nil {
 		c.write(w, http.StatusOK, templatesOf("alerts"), "unhandled", countPriorities(open.unhandled()))
@@ -236,7 +230,7 @@ func (c *console) unhandledPart(w http.ResponseWriter, r *http.Request, _ Caller
 // readSummary returns an empty summary with an error, and if the role may not read monitors.
 func (c *console) readSummary(ctx context.Context) (monitoring.Summary, error) {
 	reader := c.o.Services.Monitors
-	if reader == nil || !c.reads("monitors") {
+	if !c.reads("monitors") {
 		return monitoring.Summary{}, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, statusLimit)

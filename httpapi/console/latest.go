@@ -20,7 +20,7 @@ const (
 // withLatestValues returns the rows with the latest message of each exceeded threshold. An alert
 // stores only that of its last change of priority, which it keeps here if no newer one can be read.
 func (c *console) withLatestValues(ctx context.Context, rows []*alertRow) []*alertRow {
-	if c.o.Services.Monitors == nil || !c.reads("monitors") {
+	if !c.reads("monitors") {
 		return rows
 	}
 	byMonitor := map[string][]*alertRow{}

@@ -161,7 +161,7 @@ func (c *console) events(ctx context.Context, who Caller, r *http.Request) (even
 	q, err := b.Form.query(c.localNow(r))
 	var p futago.EventPage
 	if err == nil {
-		p, err = c.o.Backend.Events(ctx, q)
+		p, err = c.o.Services.Events.Events(ctx, q)
 	}
 	switch {
 	case futago.CodeOf(err) == futago.CodeInvalid:
@@ -173,7 +173,7 @@ func (c *console) events(ctx context.Context, who Caller, r *http.Request) (even
 	}
 	b.Complete = p.Complete
 	b.Reading = p.Reading
-	if !late.First(ctx, q, c.o.Backend.Events).IsZero() {
+	if !late.First(ctx, q, c.o.Services.Events.Events).IsZero() {
 		late := b.Form
 		late.Late = true
 		b.Late = late.link(0)
@@ -226,7 +226,7 @@ func (c *console) event(w http.ResponseWriter, r *http.Request, who Caller) erro
 	if err != nil {
 		return futago.Errorf(futago.CodeNotFound, "the event does not exist").WithAction("go back to the list")
 	}
-	e, err := c.o.Backend.Event(r.Context(), id)
+	e, err := c.o.Services.Events.Event(r.Context(), id)
 	if err != nil {
 		return err
 	}

@@ -36,7 +36,7 @@ type monitorListBody struct {
 }
 
 func (c *console) monitorsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	stored, err := storedObjects(r.Context(), c.o.Services.Objects, monitoring.Monitors)
+	stored, err := service.All(r.Context(), c.o.Services.Objects, monitoring.Monitors)
 	if err != nil {
 		return err
 	}
@@ -146,9 +146,6 @@ func (b *monitorBody) columns(rows []resultRow) []column[resultRow] {
 
 func (c *console) monitorPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	reader := c.o.Services.Monitors
-	if reader == nil {
-		return futago.Errorf(futago.CodeNotFound, "this server has no monitors")
-	}
 	b := &monitorBody{monitorEntry: monitorEntry{&monitoring.Monitor{Name: chi.URLParam(r, "name")}, stateCounts{}}}
 	if b.Name != monitoring.AgentConnection {
 		o, err := c.o.Services.Objects.GetObject(r.Context(), monitoring.Monitors, b.Name)

@@ -83,7 +83,7 @@ func (c *console) namesOfRoles(ctx context.Context, who Caller, kind string, tr 
 		return c.namesOf(ctx, who, kind, tr)
 	}
 	for _, role := range account.EachRole() {
-		list, err := (&console{o: role, released: releasedOf(role.Backend)}).namesOf(ctx, who, kind, tr)
+		list, err := (&console{o: role}).namesOf(ctx, who, kind, tr)
 		if err != nil {
 			return nil, err
 		}
@@ -110,14 +110,14 @@ func (c *console) namesOf(ctx context.Context, who Caller, kind string, tr forma
 		if !c.reads(kind) {
 			return nil, nil
 		}
-		units, err := c.o.Backend.JobUnits(ctx)
+		units, err := c.o.Services.Jobs.JobUnits(ctx)
 		for _, u := range units {
 			list = append(list, suggestion{Name: string(u.ID), Detail: u.Name, URL: "/jobs/" + string(u.ID)})
 		}
 		return list, err
 	case "triggers":
-		reader := c.triggers
-		if reader == nil || !c.reads(kind) {
+		reader := c.o.Services.Jobs
+		if !c.reads(kind) {
 			return nil, nil
 		}
 		triggers, err := reader.Triggers(ctx)
@@ -155,7 +155,7 @@ func (c *console) settingNames(who Caller, tr formatter) (list []suggestion) {
 }
 
 func (c *console) facilityNames(ctx context.Context, kind string) (list []suggestion, _ error) {
-	x, err := c.o.Backend.Repository(ctx)
+	x, err := c.o.Services.Nodes.Repository(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -174,7 +174,7 @@ func (c *console) facilityNames(ctx context.Context, kind string) (list []sugges
 func (c *console) objectNames(ctx context.Context, plural string) (list []suggestion, _ error) {
 	lister := c.o.Services.Objects
 	i := slices.IndexFunc(kinds.Generic, func(k resource.Kind) bool { return k.Describe().Plural == plural })
-	if lister == nil || i < 0 || !c.reads(plural) {
+	if i < 0 || !c.reads(plural) {
 		return nil, nil
 	}
 	objects, err := lister.ListObjects(ctx, kinds.Generic[i], record.Range{})

@@ -67,7 +67,7 @@ func (c *console) opens(who Caller, address string) bool {
 	}
 	switch path {
 	case "/audit":
-		return c.o.Services.Accounts != nil && who.Role == futago.RoleAdmin
+		return who.Role == futago.RoleAdmin
 	case "/tokens":
 		return who.Role == futago.RoleAdmin
 	}

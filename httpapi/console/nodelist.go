@@ -130,7 +130,7 @@ func nodeColumns() []column[*nodeRow] {
 }
 
 func (c *console) nodesPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	x, err := c.o.Backend.Repository(r.Context())
+	x, err := c.o.Services.Nodes.Repository(r.Context())
 	if err != nil {
 		return err
 	}

@@ -136,7 +136,7 @@ func port(n, standard uint16) string { return fmt.Sprintf(", port %d", cmp.Or(n,
 const shownLatest = 50
 
 func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	x, err := c.o.Backend.Repository(r.Context())
+	x, err := c.o.Services.Nodes.Repository(r.Context())
 	if err != nil {
 		return err
 	}
@@ -156,7 +156,7 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 		b.Monitors = c.monitorsOf(r.Context(), id)
 		b.SiteMonitor = c.siteMonitor(r.Context(), id)
 	}
-	if (part == "" || part == "exceptions") && c.o.Services.Objects != nil && c.reads("monitors") {
+	if (part == "" || part == "exceptions") && c.reads("monitors") {
 		b.Exceptions, err = c.exceptionsOf(r.Context(), x, id)
 		if err != nil {
 			return err

@@ -11,7 +11,6 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/kinds/forms"
 	"github.com/futago/futago/internal/site/situation"
 	"github.com/futago/futago/internal/text/lazy"
@@ -123,9 +122,6 @@ const timeClass = "moment"
 
 // readObjects returns the objects of a kind that the caller may see.
 func readObjects[T any](c *console, r *http.Request, plural string) ([]T, error) {
-	if c.o.Objects == nil {
-		return nil, futago.Errorf(futago.CodeNotFound, "this server has no %s", plural)
-	}
 	docs, err := c.o.Objects(r, kindOf(plural))
 	list := make([]T, len(docs))
 	for i := 0; err == nil && i < len(docs); i++ {

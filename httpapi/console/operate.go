@@ -182,7 +182,7 @@ func (c *console) operate(w http.ResponseWriter, r *http.Request, _ Caller) erro
 		return err
 	}
 	f := r.PostForm
-	by, err := c.o.Changes(r, f.Get("key"))
+	by, err := c.actor(r)
 	if err != nil {
 		return err
 	}
@@ -209,7 +209,7 @@ func (c *console) operate(w http.ResponseWriter, r *http.Request, _ Caller) erro
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), changeLimit)
 	defer cancel()
-	if err := by.OperateSession(ctx, op); err != nil {
+	if _, err := c.o.Services.Jobs.OperateSession(ctx, by, op); err != nil {
 		return err
 	}
 	next := local(f.Get("next"))

@@ -78,7 +78,7 @@ func (c *console) overview(r *http.Request) (*overviewBody, error) {
 	if err != nil {
 		return nil, err
 	}
-	x, err := c.o.Backend.Repository(r.Context())
+	x, err := c.o.Services.Nodes.Repository(r.Context())
 	if err != nil {
 		return nil, err
 	}

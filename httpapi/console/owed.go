@@ -102,9 +102,7 @@ func owedUnits(list []work.UnfinishedWork) (units []owedUnit) {
 func (c *console) owedPage(w http.ResponseWriter, r *http.Request, who Caller) (err error) {
 	var list []work.UnfinishedWork
 	reader := c.o.Services.Jobs
-	if reader != nil {
-		list, err = reader.UnfinishedWork(r.Context(), futago.JobID(typed(r.URL.Query().Get("unit"))))
-	}
+	list, err = reader.UnfinishedWork(r.Context(), futago.JobID(typed(r.URL.Query().Get("unit"))))
 	if err != nil {
 		return err
 	}
@@ -133,7 +131,7 @@ func (c *console) operateWork(w http.ResponseWriter, r *http.Request, _ Caller) 
 	}[r.PostForm.Get("verb")]
 	op.Comment = typed(r.PostForm.Get("comment"))
 	operator := c.o.Services.Jobs
-	if !known || operator == nil || len(op.Comment) > maxComment {
+	if !known || len(op.Comment) > maxComment {
 		return errNoAction()
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), changeLimit)
@@ -156,7 +154,7 @@ const shownWorkOfAlert = 20
 // workOfAlert returns the unfinished work that an open job alert is about, the oldest first.
 func (c *console) workOfAlert(ctx context.Context, a *alert.Alert) (rows []owedRow, _ error) {
 	reader := c.o.Services.Jobs
-	if reader == nil || a.Unit == "" || !a.Open() || !c.reads("jobs") {
+	if a.Unit == "" || !a.Open() || !c.reads("jobs") {
 		return nil, nil
 	}
 	list, err := reader.AlertWork(ctx, []uint64{a.ID})
@@ -173,7 +171,7 @@ func (c *console) workOfAlert(ctx context.Context, a *alert.Alert) (rows []owedR
 // workOfSession returns the work that a session has left unfinished, if it has ended and is that work's latest.
 func (c *console) workOfSession(ctx context.Context, s *futago.SessionDetail) (rows []owedRow, _ error) {
 	reader := c.o.Services.Jobs
-	if reader == nil || s.Whole.State != futago.JobEnded {
+	if s.Whole.State != futago.JobEnded {
 		return nil, nil
 	}
 	list, err := reader.UnfinishedWork(ctx, s.Unit)
@@ -191,7 +189,7 @@ const confirmHeader = "Futago-Confirm"
 // askBeforeResolving refuses to resolve alerts that give work up, unless the form confirms that.
 func (c *console) askBeforeResolving(w http.ResponseWriter, r *http.Request, ids []uint64) error {
 	reader := c.o.Services.Jobs
-	if reader == nil || r.PostForm.Has("confirmed") {
+	if r.PostForm.Has("confirmed") {
 		return nil
 	}
 	list, err := reader.AlertWork(r.Context(), ids)

@@ -31,7 +31,7 @@ func proposedRowOf(n *discovery.ProposedNode) proposedRow {
 // proposalTable returns nil unless the request names a scan that has ended. The page's script follows any other.
 func (c *console) proposalTable(r *http.Request) (*table[proposedRow], error) {
 	id, _ := strconv.ParseUint(r.URL.Query().Get("scan"), 10, 64) // 0 if it names none
-	if id == 0 || c.o.Proposal == nil {
+	if id == 0 {
 		return nil, nil
 	}
 	proposal, err := c.o.Proposal(r, id)

@@ -18,9 +18,6 @@ import (
 
 func (c *console) metricSource(ctx context.Context) (timeseries.Source, error) {
 	reader := c.o.Services.Monitors
-	if reader == nil {
-		return timeseries.Source{}, futago.Errorf(futago.CodeNotFound, "this server has no metric history")
-	}
 	return reader.MetricHistory(ctx)
 }
 
@@ -223,7 +220,7 @@ func (c *console) jobReportPage(w http.ResponseWriter, r *http.Request, who Call
 	var jobs report.Jobs
 	f, err := c.reportForm(r)
 	if err == nil {
-		jobs, err = report.JobResults(r.Context(), c.o.Backend, c.o.Services.Jobs, f.Period, "")
+		jobs, err = report.JobResults(r.Context(), c.o.Services.Jobs, c.o.Services.Jobs, f.Period, "")
 	}
 	status, err := f.refuse(r, err)
 	if err != nil {

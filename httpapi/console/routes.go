@@ -131,8 +131,5 @@ func requireOperator(who Caller) error {
 
 // actor admits the sender of a form that calls a service.
 func (c *console) actor(r *http.Request) (service.Actor, error) {
-	if c.o.Actor == nil {
-		return service.Actor{}, rest.ErrUnsupported
-	}
-	return c.o.Actor(r, r.PostForm.Get("key"))
+	return c.o.Actor(r, r.PostForm.Get("key"), futago.RoleOperator)
 }

@@ -28,7 +28,7 @@ func (c *console) runGrid(ctx context.Context, sessions recentSessions, jobs []d
 	}
 	g.More = len(jobs) - len(g.Rows)
 	for i, read := len(sessions)-1, 0; i >= 0 && read < maxGridReads; i-- {
-		s, err := c.o.Backend.Session(ctx, sessions[i].ID)
+		s, err := c.o.Services.Jobs.Session(ctx, sessions[i].ID)
 		if futago.CodeOf(err) == futago.CodeNotFound { // it has just expired
 			continue
 		} else if err != nil {

@@ -2,7 +2,6 @@ package console
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"net/http"
 	"slices"
@@ -14,12 +13,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 )
-
-// triggerReader is an optional part of Backend.
-type triggerReader interface {
-	Triggers(ctx context.Context) ([]futago.TriggerStatus, error)
-	PlanTriggers(ctx context.Context, from, until time.Time) (futago.TriggerPlan, error)
-}
 
 const (
 	maxScheduleDays = 31
@@ -149,10 +142,7 @@ func (b *scheduleBody) place(starts []futago.PlannedStart) (next time.Time) {
 }
 
 func (c *console) schedulePage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	reader := c.triggers
-	if reader == nil {
-		return futago.Errorf(futago.CodeNotFound, "this server has no triggers")
-	}
+	reader := c.o.Services.Jobs
 	v, now := r.URL.Query(), c.localNow(r)
 	days, _ := strconv.Atoi(v.Get("days")) // else one
 	from, errFrom := parseTime(typed(v.Get("from")), now)
@@ -185,7 +175,7 @@ func (c *console) schedulePage(w http.ResponseWriter, r *http.Request, who Calle
 	for _, row := range b.T.Rows {
 		limit.Triggers = append(limit.Triggers, row.Name)
 	}
-	plan, err := reader.PlanTriggers(batch.WithPlanLimit(r.Context(), limit), b.From, b.Until)
+	plan, err := reader.PlanTriggers(r.Context(), b.From, b.Until, limit)
 	if err != nil {
 		return err
 	}

@@ -65,8 +65,8 @@ func (c *console) readers() (list []*console) {
 		return []*console{c}
 	}
 	for _, role := range c.o.Role.EachRole() {
-		own := &console{o: role, released: releasedOf(role.Backend)}
-		own.agents = &shared[*roster]{ask: callRoll(role.Backend), now: c.o.Now}
+		own := &console{o: role}
+		own.agents = &shared[*roster]{ask: callRoll(role.Services), now: c.o.Now}
 		own.alerts = &shared[alertList]{ask: func(ctx context.Context) (alertList, error) { return own.readAlerts(ctx, alert.Query{}) }, now: c.o.Now}
 		list = append(list, own)
 	}
@@ -91,13 +91,13 @@ func (c *console) stateNames(ctx context.Context, kind, text string) (list []sug
 			}
 		}
 	case kind == "sessions" && c.reads("jobs") && text != "":
-		if s, err := c.o.Backend.Session(ctx, text); err == nil {
+		if s, err := c.o.Services.Jobs.Session(ctx, text); err == nil {
 			list = []suggestion{{Name: s.ID, Detail: string(s.Unit), URL: "/sessions/" + url.PathEscape(s.ID)}}
 		}
 	case kind == "inner-jobs" && c.reads("jobs") && len(text) >= minDeepSearch:
-		heads, _ := c.o.Backend.JobUnits(ctx)
+		heads, _ := c.o.Services.Jobs.JobUnits(ctx)
 		for _, head := range heads[:min(len(heads), searchedUnits)] {
-			if unit, err := c.o.Backend.JobUnit(ctx, head.ID); err == nil {
+			if unit, err := c.o.Services.Jobs.JobUnit(ctx, head.ID); err == nil {
 				list = append(list, innerJobs(head.ID, unit.Jobs)...)
 			}
 		}

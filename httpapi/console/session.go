@@ -126,7 +126,7 @@ func (r *jobRow) Waited() string {
 
 // agentWait returns since and until when a job waits for its agent, if it does.
 func (c *console) agentWait(ctx context.Context, job *jobRow) (v situationView) {
-	if c.o.Situations == nil || !job.AwaitsAgent() {
+	if !job.AwaitsAgent() {
 		return v
 	}
 	if wait := situation.AgentWait(ctx, c.o.Situations(ctx), job.SessionTree); wait != nil {
@@ -170,7 +170,7 @@ type sessionBody struct {
 }
 
 func (c *console) sessionPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	s, err := c.o.Backend.Session(r.Context(), chi.URLParam(r, "id"))
+	s, err := c.o.Services.Jobs.Session(r.Context(), chi.URLParam(r, "id"))
 	if err != nil {
 		return err
 	}
@@ -234,7 +234,7 @@ const (
 
 func (c *console) jobPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	id, job := chi.URLParam(r, "id"), futago.JobID(chi.URLParam(r, "job"))
-	s, err := c.o.Backend.Session(r.Context(), id)
+	s, err := c.o.Services.Jobs.Session(r.Context(), id)
 	if err != nil {
 		return err
 	}
@@ -291,7 +291,7 @@ func (c *console) earlierRuns(ctx context.Context, b *jobBody, limit int) error 
 		current[run.Run] = run.State != futago.JobWaiting
 	}
 	for end := max(0, b.Older-shownAttempts); b.Older > end && len(b.Earlier) < limit; b.Older-- {
-		page, err := c.o.Backend.Runs(ctx, futago.RunQuery{Batch: fmt.Sprintf("%s~%s~%d", b.ID, b.Job.Job, b.Older), Limit: shownRuns})
+		page, err := c.o.Services.Runs.Runs(ctx, futago.RunQuery{Batch: fmt.Sprintf("%s~%s~%d", b.ID, b.Job.Job, b.Older), Limit: shownRuns})
 		if err != nil {
 			return err
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/site/timeline"
 )
 
@@ -69,9 +70,9 @@ func (r *sessionRow) urgency() int {
 }
 
 // lookAtOpen returns what reads the open sessions.
-func lookAtOpen(b Backend) func(context.Context) (openSessions, error) {
+func lookAtOpen(b service.Services) func(context.Context) (openSessions, error) {
 	return func(ctx context.Context) (o openSessions, err error) {
-		p, err := b.Sessions(ctx, futago.SessionQuery{Open: true, Limit: futago.MaxPage})
+		p, err := b.Jobs.Sessions(ctx, futago.SessionQuery{Open: true, Limit: futago.MaxPage})
 		o.more = p.Next > 0
 		for _, h := range p.Sessions {
 			r := rowOfSession(h)
@@ -159,7 +160,7 @@ func (c *console) sessionsPage(w http.ResponseWriter, r *http.Request, who Calle
 	}
 	var p futago.SessionPage
 	if b.State != "open" {
-		p, err = c.o.Backend.Sessions(r.Context(), futago.SessionQuery{Unit: b.Unit, Result: b.State, From: from, To: to, Before: before, Limit: 2 * pageSize})
+		p, err = c.o.Services.Jobs.Sessions(r.Context(), futago.SessionQuery{Unit: b.Unit, Result: b.State, From: from, To: to, Before: before, Limit: 2 * pageSize})
 		if err != nil {
 			return err
 		}

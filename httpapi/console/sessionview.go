@@ -78,9 +78,6 @@ func (b sessionBody) Narrow() bool {
 
 func (c *console) drawSession(ctx context.Context, b *sessionBody, all []*jobRow) ([]jobMap, error) {
 	reader := c.o.Services.Jobs
-	if reader == nil {
-		return nil, nil
-	}
 	unit, err := reader.SessionUnit(ctx, b.ID)
 	top := batch.Find(&unit.Job, b.Whole.Job)
 	if err != nil || top == nil {
@@ -95,7 +92,7 @@ func (c *console) drawSession(ctx context.Context, b *sessionBody, all []*jobRow
 
 // failuresPart names the failed jobs of one row in a list of sessions.
 func (c *console) failuresPart(w http.ResponseWriter, r *http.Request, _ Caller) error {
-	s, err := c.o.Backend.Session(r.Context(), chi.URLParam(r, "id"))
+	s, err := c.o.Services.Jobs.Session(r.Context(), chi.URLParam(r, "id"))
 	if err != nil {
 		return err
 	}

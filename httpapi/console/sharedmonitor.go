@@ -13,15 +13,12 @@ import (
 // sharedNote names the nodes of a monitor that has several. The form reports one that cannot be read.
 func (c *console) sharedNote(ctx context.Context, name string) *futago.Fact {
 	const named = 5
-	if c.o.Services.Objects == nil {
-		return nil
-	}
 	var m monitoring.Monitor
 	stored, err := c.o.Services.Objects.GetObject(ctx, monitoring.Monitors, name)
 	if err != nil || json.Unmarshal(stored.Value, &m) != nil {
 		return nil
 	}
-	nodes, err := c.o.Backend.Repository(ctx)
+	nodes, err := c.o.Services.Nodes.Repository(ctx)
 	if err != nil {
 		return nil
 	}

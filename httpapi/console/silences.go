@@ -12,17 +12,8 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/service"
 )
-
-// storedObjects decodes the objects of a kind that the role sees.
-func storedObjects[T any](ctx context.Context, objects service.Objects, kind *resource.Declaration[T]) ([]T, error) {
-	if objects == nil {
-		return nil, futago.Errorf(futago.CodeNotFound, "this server has no %s", kind.Plural)
-	}
-	return service.All(ctx, objects, kind)
-}
 
 // silenceReasons returns the comments of the silences that the role sees, by name.
 func (c *console) silenceReasons(ctx context.Context) map[string]string {
@@ -30,7 +21,7 @@ func (c *console) silenceReasons(ctx context.Context) map[string]string {
 	if !c.reads("silences") {
 		return reasons
 	}
-	silences, _ := storedObjects(ctx, c.o.Services.Objects, alert.Silences) // their own page reports the error
+	silences, _ := service.All(ctx, c.o.Services.Objects, alert.Silences) // their own page reports the error
 	for i := range silences {
 		reasons[silences[i].Name] = silences[i].Comment
 	}
@@ -125,7 +116,7 @@ type silencePreview struct {
 }
 
 func (c *console) silencesPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	stored, err := storedObjects(r.Context(), c.o.Services.Objects, alert.Silences)
+	stored, err := service.All(r.Context(), c.o.Services.Objects, alert.Silences)
 	if err != nil {
 		return err
 	}
@@ -164,7 +155,7 @@ func (c *console) silencesPage(w http.ResponseWriter, r *http.Request, who Calle
 const maxSilenced = 100
 
 func (c *console) previewSilence(ctx context.Context, b *silencesBody) (p silencePreview, _ error) {
-	x, err := c.o.Backend.Repository(ctx)
+	x, err := c.o.Services.Nodes.Repository(ctx)
 	if err != nil {
 		return p, err
 	}

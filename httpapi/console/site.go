@@ -16,7 +16,7 @@ import (
 // siteMonitor returns the name of the monitor that checks a node as a web site. It is empty for
 // any other node, and if the reader may not see monitors.
 func (c *console) siteMonitor(ctx context.Context, node futago.FacilityID) string {
-	if c.o.Services.Monitors == nil || !c.reads("monitors") {
+	if !c.reads("monitors") {
 		return ""
 	}
 	survey, _ := c.o.Services.Monitors.TemplateOwners(ctx) // without it, the page is that of any node

@@ -31,9 +31,6 @@ type pageSituations struct {
 }
 
 func (c *console) situationsFor(r *http.Request) *pageSituations {
-	if c.o.Situations == nil {
-		return nil
-	}
 	ctx, whole := r.Context(), r.Header.Get(partHeader) == ""
 	s := &pageSituations{sites: map[situation.Kind]func() (*situation.Site, error){}}
 	for kind, reading := range c.situations {

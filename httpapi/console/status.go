@@ -98,7 +98,7 @@ func (s statusBody) Class() string {
 }
 
 func (c *console) statusOf(r *http.Request) statusBody {
-	self := c.o.Backend.Member()
+	self := c.o.Services.Cluster.Member()
 	st, err := c.status.get(r.Context())
 	b := statusBody{ClusterStatus: st, Self: self}
 	if err != nil {
@@ -106,7 +106,7 @@ func (c *console) statusOf(r *http.Request) statusBody {
 		b.Problem = asError(err).Message
 		b.Redundancy = futago.RedundancyStoppedSafe
 	}
-	leader, address := c.o.Backend.Leader()
+	leader, address := c.o.Services.Cluster.Leader()
 	if leader != "" && leader != self {
 		b.Standby = true
 		if address != "" {

@@ -135,12 +135,9 @@ func (l *timelineList) linkTo(path, place string) string {
 
 // readTimeline keeps an error in the list, so that the rest of the page is shown.
 func (c *console) readTimeline(r *http.Request, q timeline.Query) *timelineList {
-	if c.o.Timeline == nil {
-		return &timelineList{}
-	}
 	q.ByRequest = !wantsCSV(r) // scripts read one line for each object
 	page, errPage := c.o.Timeline(r, q, c.localNow(r).Location())
-	x, errNodes := c.o.Backend.Repository(r.Context())
+	x, errNodes := c.o.Services.Nodes.Repository(r.Context())
 	list := &timelineList{Page: page, On: q.On, Problem: shownError(cmp.Or(errPage, errNodes))}
 	words := formatterIn(languageOf(r))
 	for i := 0; errNodes == nil && i < len(page.Entries); i++ {

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // topology is a node's place among the dependencies.
@@ -18,7 +19,7 @@ func (c *console) topologyOf(ctx context.Context, x *node.Index, id futago.Facil
 	if !c.reads("dependencies") {
 		return t
 	}
-	dependencies, _ := storedObjects(ctx, c.o.Services.Objects, alert.Dependencies) // a backend may have none
+	dependencies, _ := service.All(ctx, c.o.Services.Objects, alert.Dependencies) // without them, no links are drawn
 	nodesOf := func(places []futago.FacilityID) (nodes []futago.FacilityID) {
 		for _, place := range places {
 			nodes = append(nodes, x.Nodes(place)...)
@@ -47,7 +48,7 @@ func (c *console) topologyOf(ctx context.Context, x *node.Index, id futago.Facil
 // splitScopes takes the scopes through which nodes share a template out of the site's own.
 func (c *console) splitScopes(ctx context.Context, scopes []*scopeRow) (own, ofTemplates []*scopeRow) {
 	var survey templates.Survey
-	if c.o.Services.Monitors != nil && c.reads("monitors") {
+	if c.reads("monitors") {
 		survey, _ = c.o.Services.Monitors.TemplateOwners(ctx) // without it, all scopes are listed together
 	}
 	for _, s := range scopes {

@@ -27,7 +27,7 @@ type schedulePreview struct {
 
 // previewSchedule lists the next starts of a schedule that is not stored.
 func (c *console) previewSchedule(w http.ResponseWriter, r *http.Request, _ Caller) error {
-	states, err := c.o.Backend.Calendars(r.Context())
+	states, err := c.o.Services.Calendars.Calendars(r.Context())
 	if err != nil {
 		return err
 	}

@@ -59,7 +59,7 @@ func (list recentSessions) Newest() recentSessions {
 }
 
 func (c *console) recentSessions(ctx context.Context, unit futago.JobID, limit int) (list recentSessions, _ error) {
-	p, err := c.o.Backend.Sessions(ctx, futago.SessionQuery{Unit: unit, Limit: limit})
+	p, err := c.o.Services.Jobs.Sessions(ctx, futago.SessionQuery{Unit: unit, Limit: limit})
 	lasted := func(h futago.SessionHead) time.Duration {
 		return max(0, cmp.Or(h.Whole.EndedAt, c.o.Now()).Sub(h.StartedAt))
 	}
@@ -76,10 +76,7 @@ func (c *console) recentSessions(ctx context.Context, unit futago.JobID, limit i
 
 func (c *console) triggersByUnit(ctx context.Context) (map[futago.JobID][]futago.TriggerStatus, error) {
 	byUnit := map[futago.JobID][]futago.TriggerStatus{}
-	reader := c.triggers
-	if reader == nil {
-		return byUnit, nil
-	}
+	reader := c.o.Services.Jobs
 	all, err := reader.Triggers(ctx)
 	for _, t := range all {
 		byUnit[t.Start.Unit] = append(byUnit[t.Start.Unit], t)
@@ -113,7 +110,7 @@ type unitsBody struct {
 
 func (c *console) unitsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	ctx, v := r.Context(), r.URL.Query()
-	heads, errUnits := c.o.Backend.JobUnits(ctx)
+	heads, errUnits := c.o.Services.Jobs.JobUnits(ctx)
 	triggers, err := c.triggersByUnit(ctx)
 	if err = cmp.Or(errUnits, err); err != nil {
 		return err
@@ -155,7 +152,7 @@ func (c *console) unitsPage(w http.ResponseWriter, r *http.Request, who Caller) 
 func (c *console) loadSessions(ctx context.Context, u *unitRow, limit int) (err error) {
 	u.Recent, err = c.recentSessions(ctx, u.ID, limit)
 	u.Last = u.Recent.Last()
-	if err != nil || len(u.Recent) > 0 || c.o.Services.Jobs == nil {
+	if err != nil || len(u.Recent) > 0 {
 		return err
 	}
 	expired, err := c.o.Services.Jobs.LastExpired(ctx, u.ID)

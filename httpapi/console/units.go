@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"net/http"
@@ -15,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/site/service"
 )
 
 // unitBody is a unit: what it asks, what it would do, and what it is made of.
@@ -124,7 +124,7 @@ func (c *console) unitPage(w http.ResponseWriter, r *http.Request, who Caller) e
 		if at.IsZero() {
 			at = c.o.Now()
 		}
-		b.Plan, err = c.o.Backend.PlanJobs(r.Context(), startOf(b.ID, v), at)
+		b.Plan, err = c.o.Services.Jobs.PlanJobs(r.Context(), startOf(b.ID, v), at)
 	}
 	if err != nil {
 		b.NoPlan = asError(err)
@@ -133,7 +133,7 @@ func (c *console) unitPage(w http.ResponseWriter, r *http.Request, who Caller) e
 }
 
 func (c *console) unit(ctx context.Context, r *http.Request, f formatter, id futago.JobID, given url.Values) (b unitBody, err error) {
-	if b.JobUnit, err = c.o.Backend.JobUnit(ctx, id); err != nil {
+	if b.JobUnit, err = c.o.Services.Jobs.JobUnit(ctx, id); err != nil {
 		return b, err
 	}
 	b.Questions, b.Part, b.Defs = questionsOf(&b.JobUnit, given), futago.JobID(typed(given.Get("part"))), f.define(&b.Job, 0)
@@ -155,13 +155,9 @@ func (c *console) unit(ctx context.Context, r *http.Request, f formatter, id fut
 	return b, err
 }
 
-// startDay starts a session for a business day. It asks before it repeats work that is done.
-func (c *console) startDay(ctx context.Context, w http.ResponseWriter, r *http.Request, req batch.BusinessDays) (session string, _ error) {
-	by, err := c.actor(r)
-	if err != nil || c.o.Services.Jobs == nil {
-		return "", cmp.Or(err, errNoAction())
-	}
-	if !r.PostForm.Has("confirmed") {
+// startSession starts a session. It asks before it repeats the work of a business day that is done.
+func (c *console) startSession(ctx context.Context, w http.ResponseWriter, r *http.Request, by service.Actor, req batch.BusinessDays) (session string, _ error) {
+	if req.Day != "" && !r.PostForm.Has("confirmed") {
 		preview := req
 		preview.DryRun = true
 		out, err := c.o.Services.Jobs.StartDays(ctx, by, preview)
@@ -195,20 +191,15 @@ func (c *console) start(w http.ResponseWriter, r *http.Request, who Caller) erro
 		toPlan(w, r)
 		return nil
 	}
-	by, err := c.o.Changes(r, r.PostForm.Get("key"))
+	by, err := c.actor(r)
 	if err != nil {
 		return err
 	}
 	id := futago.JobID(chi.URLParam(r, "id"))
 	ctx, cancel := context.WithTimeout(r.Context(), changeLimit)
 	defer cancel()
-	var session string
-	day := typed(r.PostForm.Get("day"))
-	if day == "" {
-		session, err = by.StartSession(ctx, startOf(id, r.PostForm))
-	} else {
-		session, err = c.startDay(ctx, w, r, batch.BusinessDays{JobStart: startOf(id, r.PostForm), Day: day})
-	}
+	req := batch.BusinessDays{JobStart: startOf(id, r.PostForm), Day: typed(r.PostForm.Get("day"))}
+	session, err := c.startSession(ctx, w, r, by, req)
 	if futago.CodeOf(err) == futago.CodeInvalid {
 		b, e := c.unit(ctx, r, formatterOf(w), id, r.PostForm)
 		if e != nil {

@@ -25,14 +25,11 @@ func (c *console) unusedNow() map[string]bool {
 
 func (c *console) unusedPages(ctx context.Context) (map[string]bool, error) {
 	unused := map[string]bool{}
-	if c.o.Services.Objects == nil {
-		return unused, nil
-	}
 	for path, plural := range map[string]string{"/dashboards": "dashboards", "/calendars": "calendars", "/guests": "guests", "/config?kind=displays": "displays"} {
 		list, err := c.o.Services.Objects.ListObjects(ctx, kindOf(plural), record.Range{Limit: 1})
 		unused[path] = err == nil && len(list) == 0
 	}
-	groups, err := c.o.Backend.Groups(ctx)
+	groups, err := c.o.Services.Groups.Groups(ctx)
 	balances := func(r futago.GroupResource) bool { return r.VirtualService != nil }
 	unused["/groups"] = err == nil && !slices.ContainsFunc(groups, func(g futago.GroupStatus) bool { return !g.BuiltIn })
 	unused["/lb"] = err == nil && !slices.ContainsFunc(groups, func(g futago.GroupStatus) bool { return slices.ContainsFunc(g.Resources, balances) })

@@ -1,20 +1,11 @@
 package access
 
 import (
-	"context"
 	"slices"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 )
-
-type adminKey struct{}
-
-// AsAdmin marks the context of an admin's request.
-func AsAdmin(ctx context.Context) context.Context { return context.WithValue(ctx, adminKey{}, true) }
-
-// IsAdmin reports whether AsAdmin has marked the context.
-func IsAdmin(ctx context.Context) bool { return ctx.Value(adminKey{}) != nil }
 
 func binds(j *futago.Job, user string) bool {
 	return j.Approval != nil && j.Approval.Binding && !slices.Contains(j.Approval.Users, user)

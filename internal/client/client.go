@@ -1,6 +1,6 @@
 // Package client talks to a manager's REST API: for the command line, for tests,
 // and for programs of others. It knows the way to the leader: a change that a
-// standby refuses is sent again to the manager that it names.
+// standby refuses is sent again, for that standby to forward.
 package client
 
 import (
@@ -181,17 +181,9 @@ func (c *Client) do(ctx context.Context, method, path string, body content, key 
 			return nil
 		}
 		if p, ok := errors.AsType[*problemError](err); ok && !starting(err) {
-			if p.Code == futago.CodeNotLeader && p.LeaderAddress != "" && c.cfg.Socket == "" && !c.cfg.StayPut {
-				leader := "https://" + p.LeaderAddress
-				if err = c.once(ctx, method, leader, path, body, key, out); err == nil {
-					c.took.Store(leader)
-				} else if unreachable(err) && ctx.Err() == nil {
-					// A load balancer may be the only way to the managers.
-					err = c.once(context.WithValue(ctx, forwardKey{}, true), method, base, path, body, key, out)
-				}
-			} else if p.Code == futago.CodeNotLeader && c.cfg.Socket != "" && !c.cfg.StayPut {
-				err = throughFailover(ctx, func() error { // a socket leads nowhere else
-					return c.once(context.WithValue(ctx, forwardKey{}, true), method, base, path, body, key, out)
+			if p.Code == futago.CodeNotLeader && !c.cfg.StayPut {
+				err = c.toLeader(ctx, base, p, func(ctx context.Context, base string) error {
+					return c.once(ctx, method, base, path, body, key, out)
 				})
 			}
 			return unwrapProblem(err)
@@ -199,6 +191,33 @@ func (c *Client) do(ctx context.Context, method, path string, body content, key 
 		errs = append(errs, err)
 	}
 	return c.silent(errs)
+}
+
+// toLeader repeats a request that a standby has refused. The standby forwards it, and replies once it
+// has applied the change itself, so the next command sees the change when it asks the standby first.
+// Only if that fails without an effect does the request go to the leader directly.
+func (c *Client) toLeader(ctx context.Context, standby string, refusal *problemError, send func(ctx context.Context, base string) error) error {
+	forward := func() error { return send(context.WithValue(ctx, forwardKey{}, true), standby) }
+	if c.cfg.Socket != "" { // a socket leads nowhere else
+		return throughFailover(ctx, forward)
+	}
+	if refusal.LeaderAddress == "" {
+		return refusal
+	}
+	forwarded := forward()
+	hadNoEffect := leaderless(forwarded) || unreachable(forwarded)
+	if !hadNoEffect {
+		return forwarded
+	}
+	leader := "https://" + refusal.LeaderAddress
+	err := send(ctx, leader)
+	if err == nil {
+		c.took.Store(leader)
+	}
+	if unreachable(err) { // a load balancer may be the only way to the managers
+		return forwarded
+	}
+	return err
 }
 
 // forwardKey marks the context of a request that the standby is to forward.

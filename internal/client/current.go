@@ -32,14 +32,18 @@ const (
 	failoverPause    = 100 * time.Millisecond
 )
 
+// leaderless reports whether a request has reached no leader, and so has changed nothing.
+func leaderless(err error) bool {
+	code := futago.CodeOf(unwrapProblem(err))
+	return code == futago.CodeUnavailable || code == futago.CodeNotLeader
+}
+
 // throughFailover repeats a forwarded request while it reaches no leader.
 func throughFailover(ctx context.Context, send func() error) error {
 	deadline := time.Now().Add(failoverPatience)
 	for {
 		err := send()
-		code := futago.CodeOf(unwrapProblem(err))
-		leaderless := code == futago.CodeUnavailable || code == futago.CodeNotLeader
-		if !leaderless || time.Now().After(deadline) {
+		if !leaderless(err) || time.Now().After(deadline) {
 			return err
 		}
 		select {

@@ -25,7 +25,7 @@ func (m *Manager) openAgents() (err error) {
 		return err
 	}
 	m.agents = agents.New(agents.Options{
-		Index: roster{m}, Runs: orders{backend{m}}, Managers: func() []string { return announcedAddresses(m) }, Report: m.reports.report, Logger: m.log, Now: m.now,
+		Index: roster{m}, Runs: orders{m}, Managers: func() []string { return announcedAddresses(m) }, Report: m.reports.report, Logger: m.log, Now: m.now,
 		Count: func() int {
 			if s, err := m.session(); err == nil {
 				return s.machine.Enrolled()
@@ -43,7 +43,7 @@ func (m *Manager) openAgents() (err error) {
 	return nil
 }
 
-func (s backend) Agent(_ context.Context, chain []*x509.Certificate) (a futago.Agent, err error) {
+func (s agentService) Agent(_ context.Context, chain []*x509.Certificate) (a futago.Agent, err error) {
 	id, err := s.m.agentCA.Verify(chain, s.m.now())
 	if err != nil {
 		return a, err
@@ -52,7 +52,7 @@ func (s backend) Agent(_ context.Context, chain []*x509.Certificate) (a futago.A
 }
 
 // enrolled returns an agent that was not removed.
-func (s backend) enrolled(id string) (a futago.Agent, err error) {
+func (s agentService) enrolled(id string) (a futago.Agent, err error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return a, err
@@ -62,23 +62,23 @@ func (s backend) enrolled(id string) (a futago.Agent, err error) {
 	case enrolled:
 		return a, nil
 	case !ses.raft.Acting(): // it may not know the agent yet
-		return a, cmp.Or[error](s.standby(ses), agents.ErrNotLeading)
+		return a, cmp.Or[error](s.m.standby(ses), agents.ErrNotLeading)
 	default:
 		return a, futago.Errorf(futago.CodeUnauthorized, "this agent was removed, or the cluster was restored from a backup older than its enrolment").WithAction("re-enrol it (futago token agent)")
 	}
 }
 
-func (s backend) RemoveAgent(ctx context.Context, a service.Actor, id string) error {
-	if err := checkNoGroupNeeds(ctx, s, id); err != nil {
+func (s agentService) RemoveAgent(ctx context.Context, a service.Actor, id string) error {
+	if err := checkNoGroupNeeds(ctx, s.m, id); err != nil {
 		return err
 	}
-	err := s.propose(ctx, &command.DeleteAgent{AgentID: id}, a)
+	err := s.m.propose(ctx, &command.DeleteAgent{AgentID: id}, a)
 	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
 		return err
 	}
 	// One that is gone may have left runs: a manager died before it had ended them all.
 	s.m.agents.Remove(id)
-	return cmp.Or(orders{s}.bereave(ctx, a, id), err)
+	return cmp.Or(orders{s.m}.bereave(ctx, a, id), err)
 }
 
 type agentsReply struct {
@@ -105,42 +105,42 @@ var agentsQuery = leaderQuery[agentsReply]{"/peer/v1/agents", "the status of age
 	},
 }
 
-func (s backend) Agents(ctx context.Context) ([]futago.AgentStatus, error) {
+func (s agentService) Agents(ctx context.Context) ([]futago.AgentStatus, error) {
 	reply, err := agentsQuery.forward(ctx, s.m, nil)
 	return reply.Agents, err
 }
 
 // leads names the leader if this manager is the standby.
-func (s backend) leads() error {
-	ses, err := s.m.session()
+func (m *Manager) leads() error {
+	ses, err := m.session()
 	if err == nil {
-		err = s.standby(ses)
+		err = m.standby(ses)
 	}
 	return err
 }
 
 // ofLeader explains that agents have come to the wrong manager.
-func (s backend) ofLeader(err error) error {
+func (m *Manager) ofLeader(err error) error {
 	if errors.Is(err, agents.ErrNotLeading) {
-		return cmp.Or(s.leads(), err)
+		return cmp.Or(m.leads(), err)
 	}
 	return err
 }
 
 // PollAgent asks twice whether there is such an agent: it may be removed while its poll is
 // held, at the other manager too, or parked here.
-func (s backend) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, answer func(futago.AgentOrders, error)) (left func(silent bool)) {
+func (s agentService) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, answer func(futago.AgentOrders, error)) (left func(silent bool)) {
 	var registers futago.FacilityID
 	if host, _ := agents.Host(a, p); s.m.agents.Leads() && len(a.Facilities) == 0 && len(host.HostNames) > 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), proposeTimeout)
 		defer cancel()
 		var err error
 		if registers, err = s.registerHost(ctx, host); err != nil {
-			answer(futago.AgentOrders{}, s.ofLeader(err))
+			answer(futago.AgentOrders{}, s.m.ofLeader(err))
 			return func(bool) {}
 		}
 	}
-	classifyNodes(s, a, p)
+	classifyNodes(s.m, a, p)
 	term := s.m.leadership.Load()
 	if term != nil && !p.Trial {
 		term.Survivors.Report(a.ID, p.Runs)
@@ -157,34 +157,30 @@ func (s backend) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, 
 		if registers != "" {
 			o.Registers, o.Problem = registers, "a registration rule adds node "+string(registers)+" when the agent starts"
 		}
-		if leader, address := s.Leader(); o.Instead != "" && leader != s.m.node.Member && address != "" {
+		if leader, address := s.m.clusterService().Leader(); o.Instead != "" && leader != s.m.node.Member && address != "" {
 			o.Managers = []string{address}
 		}
 		current := s.m.leadership.Load() // the poll may have been parked
 		if current != nil {
 			o.Term, o.Lost = current.Number(), current.Accounts.Lost()
 		}
-		answer(o, s.ofLeader(err))
+		answer(o, s.m.ofLeader(err))
 	})
 }
 
-func (s backend) StartAgentRun(ctx context.Context, a futago.Agent, r futago.RunStart) (futago.RunGrant, error) {
+func (s agentService) StartAgentRun(ctx context.Context, a futago.Agent, r futago.RunStart) (futago.RunGrant, error) {
 	g, err := s.m.agents.StartRun(ctx, a, r)
-	return g, s.ofLeader(err)
+	return g, s.m.ofLeader(err)
 }
 
-func (s backend) EndAgentRun(ctx context.Context, a futago.Agent, r futago.RunResult) error {
+func (s agentService) EndAgentRun(ctx context.Context, a futago.Agent, r futago.RunResult) error {
 	term := s.m.leadership.Load()
 	if term != nil {
 		term.Survivors.Ended(a.ID, r.Run)
 	}
-	return s.ofLeader(s.m.agents.EndRun(ctx, a, r))
+	return s.m.ofLeader(s.m.agents.EndRun(ctx, a, r))
 }
 
-func (s backend) AgentFound(ctx context.Context, a futago.Agent, f futago.FileFound) error {
-	return s.ofLeader(s.m.agents.FileFound(ctx, a, f))
-}
-
-func (s backend) AgentOutput(ctx context.Context, a futago.Agent, parts []futago.OutputPart) error {
-	return s.ofLeader(s.m.agents.Output(ctx, a, parts))
+func (s agentService) AgentOutput(ctx context.Context, a futago.Agent, parts []futago.OutputPart) error {
+	return s.m.ofLeader(s.m.agents.Output(ctx, a, parts))
 }

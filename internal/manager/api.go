@@ -45,7 +45,7 @@ const (
 
 func (m *Manager) listenAPI(ctx context.Context) (_ *apiServer, err error) {
 	api, err := httpapi.New(httpapi.Options{ //nolint:contextcheck // requests bring their own
-		Backend: backendOf(m), Services: subjectsOf(m), Gatherer: m.registry, Join: m.admission, SessionKey: m.dir.Keys().Derive(sessionKeyPurpose),
+		Services: m.allServices(), Gatherer: m.registry, Join: m.admission, SessionKey: m.dir.Keys().Derive(sessionKeyPurpose),
 		Version: version.String(), Logger: m.log, Now: m.now,
 	})
 	if err != nil {

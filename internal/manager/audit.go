@@ -6,7 +6,6 @@ import (
 
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/host/beat"
-	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 const (
@@ -32,7 +31,7 @@ func (s accountService) AuditTrail(ctx context.Context, q access.Query) (access.
 // flushAudit leaves the entries queued if the log cannot take them now.
 func (m *Manager) flushAudit(ctx context.Context, timeout time.Duration) {
 	ses, err := m.session()
-	if err != nil || (clusterService{m}).ClusterVersion() < clusterversion.V2 {
+	if err != nil {
 		return
 	}
 	if _, known := ses.raft.Leader(); !known {

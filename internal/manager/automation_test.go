@@ -101,7 +101,7 @@ func TestAutomationThroughStandby(t *testing.T) {
 	c := s.awaitRecords(s.leader(futago.MemberA).Peer())
 	const node = `{"id":"n","platform":"linux","name":"@"}`
 	c.do(421, "PUT", "nodes/n", node, "Futago-Forward", "false")
-	c.do(421, "PUT", "nodes/n", node, "User-Agent", "Go-http-client/2.0")
+	c.do(200, "PUT", "nodes/n", node, "User-Agent", "Go-http-client/2.0")
 	c.do(201, "POST", "users", `{"name":"u","role":"viewer","password":"a long password"}`)
 	for _, o := range [][2]string{
 		{"nodes/n", node},

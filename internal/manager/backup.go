@@ -16,7 +16,7 @@ import (
 // Backup streams this manager's database. Intake goes on; what is written
 // meanwhile stays in the database's WAL file, which is why a backup gives way
 // before it takes the room that this member needs.
-func (s backend) Backup(ctx context.Context, passphrase string, begin func(ctx context.Context, name string) io.Writer) error {
+func (s clusterService) Backup(ctx context.Context, passphrase string, begin func(ctx context.Context, name string) io.Writer) error {
 	ses, err := s.m.session()
 	if err != nil {
 		return err

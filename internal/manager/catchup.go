@@ -17,7 +17,7 @@ const (
 )
 
 // catchUp reports whether a standby has applied all that the leader had confirmed when it was asked.
-// Otherwise "nothing to change" would rest on an outdated replica. A leader of an early release cannot tell.
+// Otherwise "nothing to change" would rest on an outdated replica.
 func catchUp(ctx context.Context, m *Manager, ses *session, leader futago.MemberID) bool {
 	asking, cancel := context.WithTimeout(ctx, positionTimeout)
 	defer cancel()
@@ -31,9 +31,6 @@ func catchUp(ctx context.Context, m *Manager, ses *session, leader futago.Member
 		return false
 	}
 	defer res.Body.Close()
-	if res.StatusCode == http.StatusNotFound { // it has no route for forwarded requests
-		return true
-	}
 	applied, err := strconv.ParseUint(res.Header.Get(appliedHeader), 10, 64)
 	if err != nil || res.StatusCode != http.StatusOK {
 		return false

@@ -2,7 +2,6 @@ package manager_test
 
 import (
 	"fmt"
-	"strings"
 	"sync"
 	"testing"
 
@@ -50,22 +49,4 @@ func TestStandbyNeverFindsNothingToChange(t *testing.T) {
 		})
 	}
 	wg.Wait()
-}
-
-// The CLI of 0.5.0 resumes a node by leaving its entry out. Any other client must name it.
-func TestEarlierCLIListsAllUses(t *testing.T) {
-	tier.Long(t)
-	admin := newAdmin(t)
-	admin.do(200, "PUT", "nodes/shop", `{"id":"shop","platform":"other","templates":{"web-site":{"url":"http://127.0.0.1:1/","paused":true}}}`)
-	const page = `[{"name":"web-page","on":"web-site","http":{"url":"{{node.url}}"}}]`
-	for _, c := range []struct {
-		agent  string
-		paused bool
-	}{{"futago/0.6.0", true}, {"Go-http-client/2.0", false}} {
-		admin.do(200, "POST", "monitors", page, "User-Agent", c.agent, "Futago-Forward", "false")
-		node, _ := admin.do(200, "GET", "nodes/shop", "")
-		if strings.Contains(node, `"paused":true`) != c.paused {
-			t.Errorf("after a write by %s: %s", c.agent, node)
-		}
-	}
 }

@@ -128,7 +128,7 @@ func (c conformance) version(n int) string {
 
 func (c conformance) send(want int, method, path, body string, headers ...string) (reply, tag string) {
 	c.s.t.Helper()
-	reply, h := c.do(want, method, path, body, append([]string{"User-Agent", "Go-http-client/2.0", "Futago-Forward", "true"}, headers...)...)
+	reply, h := c.do(want, method, path, body, append([]string{"Futago-Forward", "true"}, headers...)...)
 	return reply, h.Get("ETag")
 }
 
@@ -154,7 +154,7 @@ func (c conformance) check(t *testing.T, created bool) {
 		c.send(404, "GET", c.path, "")
 		c.send(422, "PUT", c.Plural+"/another", c.version(1))
 	}
-	c.do(421, "PUT", c.path, c.version(1), "User-Agent", "Go-http-client/2.0")
+	c.do(421, "PUT", c.path, c.version(1), "Futago-Forward", "false")
 	c.send(422, "PUT", c.path, strings.Replace(c.version(1), "{", `{"unknown":1,`, 1))
 	c.send(400, "PUT", c.path, "{")
 	sent := c.version(1)
@@ -213,7 +213,7 @@ func (c conformance) check(t *testing.T, created bool) {
 // checkCreation takes an object that a POST creates through its life.
 func (c conformance) checkCreation(t *testing.T, body string) {
 	before, _ := c.send(200, "GET", c.Plural, "")
-	c.do(421, "POST", c.Plural, body, "User-Agent", "Go-http-client/2.0")
+	c.do(421, "POST", c.Plural, body, "Futago-Forward", "false")
 	c.send(422, "POST", c.Plural, strings.Replace(body, "{", `{"unknown":1,`, 1))
 	c.send(400, "POST", c.Plural, "{")
 	c.send(201, "POST", c.Plural+"?dry_run=true", body)

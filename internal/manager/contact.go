@@ -17,7 +17,7 @@ func (m *Manager) watchContact(ctx context.Context) {
 }
 
 func (s clusterService) knowsLeader() bool {
-	leader, _ := backend(s).Leader()
+	leader, _ := s.Leader()
 	return leader != ""
 }
 

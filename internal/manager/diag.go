@@ -20,7 +20,7 @@ import (
 
 // Diag writes the archive about all members: their status and the merged time
 // line, and a folder about each host.
-func (s backend) Diag(ctx context.Context, since time.Time, begin func(ctx context.Context, name string) io.Writer) error {
+func (s clusterService) Diag(ctx context.Context, since time.Time, begin func(ctx context.Context, name string) io.Writer) error {
 	m := s.m
 	now := m.now().UTC()
 	status := m.status(ctx)

@@ -70,7 +70,7 @@ func (m *Manager) handlePeers() {
 	m.link.Handle("POST "+peerAddresses, m.serveAddresses)
 	m.link.Handle("POST "+peerKeys, m.serveKeys)
 	m.link.Handle("POST "+peerJoinToken, m.answerJoinToken)
-	m.link.Handle("POST "+takeover.Path, takeover.Handler(m.taskEnv, backend{m}.leads))
+	m.link.Handle("POST "+takeover.Path, takeover.Handler(m.taskEnv, m.leads))
 	serveLeaderQueries(m)
 	m.handleGuests()
 	m.link.Handle("GET "+peerOutput, m.answerOutput)
@@ -89,7 +89,7 @@ func (m *Manager) ownDiary(since time.Time) processlog.Part {
 }
 
 // Diary asks the other members for their parts at the same time.
-func (s backend) Diary(ctx context.Context, since time.Time) (processlog.Report, error) {
+func (s clusterService) Diary(ctx context.Context, since time.Time) (processlog.Report, error) {
 	m := s.m
 	r := processlog.Report{ReportedBy: m.node.Member, Since: since.UTC(), Now: m.now().UTC()}
 	ses, _ := m.session() // none: the link asks

@@ -17,7 +17,7 @@ const drillDelay = 200 * time.Millisecond
 
 // Drill strikes this leader. What kills or freezes its process is its controller, which
 // heeds nobody else.
-func (s backend) Drill(ctx context.Context, a service.Actor, kind futago.DrillKind, force bool) (d futago.Drill, err error) {
+func (s clusterService) Drill(ctx context.Context, a service.Actor, kind futago.DrillKind, force bool) (d futago.Drill, err error) {
 	m := s.m
 	if !m.acting() {
 		id, api := s.Leader()
@@ -33,7 +33,7 @@ func (s backend) Drill(ctx context.Context, a service.Actor, kind futago.DrillKi
 	does := map[futago.DrillKind]string{
 		futago.DrillPlanned: "hands over", futago.DrillProcess: "is killed", futago.DrillFreeze: "is frozen",
 	}[kind]
-	if err := s.propose(ctx, &command.Report{
+	if err := s.m.propose(ctx, &command.Report{
 		Member: m.node.Member, Topic: "drill", Severity: futago.SeverityNotice,
 		Message: fmt.Sprintf("drill: manager %s %s, ordered by %s", m.node.Member, does, a.Name),
 	}, a); err != nil {
@@ -57,7 +57,7 @@ func (m *Manager) strike(ctx context.Context, kind futago.DrillKind, by string) 
 }
 
 // mayDrill refuses a drill that could become a failure.
-func (s backend) mayDrill(ctx context.Context, force bool) error {
+func (s clusterService) mayDrill(ctx context.Context, force bool) error {
 	st := s.m.status(ctx)
 	if len(st.Maintenance) > 0 {
 		return futago.Errorf(futago.CodeConflict, "%s", st.Maintenance[0]).WithAction("end that first: futago maintenance off --member %s", st.Maintenance[0].Member)

@@ -44,7 +44,7 @@ func (m *Manager) apiAddresses() (out []string) {
 	return out
 }
 
-func (s backend) IssueAgentToken(ctx context.Context, t futago.AgentToken) (_ string, err error) {
+func (s agentService) IssueAgentToken(ctx context.Context, t futago.AgentToken) (_ string, err error) {
 	if t.ID, err = s.m.services.Agents.StoreToken(ctx, t); err != nil {
 		return "", err
 	}
@@ -55,7 +55,7 @@ func (s backend) IssueAgentToken(ctx context.Context, t futago.AgentToken) (_ st
 	return enrol.Token{Managers: agentAddresses(ctx, s.m), Pin: s.m.dir.Keys().Pin(), Grant: grant, CASum: fmt.Sprintf("%x", sha256.Sum256(s.m.dir.Keys().CACertPEM()))}.Encode()
 }
 
-func (s backend) EnrolAgent(ctx context.Context, e futago.Enrolment) (futago.Enrolled, error) {
+func (s agentService) EnrolAgent(ctx context.Context, e futago.Enrolment) (futago.Enrolled, error) {
 	now := s.m.now()
 	t, err := enrol.Parse(e.Token)
 	if err != nil {
@@ -85,7 +85,7 @@ func (s backend) EnrolAgent(ctx context.Context, e futago.Enrolment) (futago.Enr
 	})
 }
 
-func (s backend) RenewAgent(ctx context.Context, a futago.Agent, e futago.Enrolment) (futago.Enrolled, error) {
+func (s agentService) RenewAgent(ctx context.Context, a futago.Agent, e futago.Enrolment) (futago.Enrolled, error) {
 	key, err := member.ParseAgentKey(e.CSR)
 	if err != nil {
 		return futago.Enrolled{}, err
@@ -95,11 +95,11 @@ func (s backend) RenewAgent(ctx context.Context, a futago.Agent, e futago.Enrolm
 
 // certify records an agent and signs its certificate. One that asks again and again makes an
 // entry of the log a day.
-func (s backend) certify(ctx context.Context, key member.AgentKey, token *futago.AgentToken, a futago.Agent) (out futago.Enrolled, err error) {
+func (s agentService) certify(ctx context.Context, key member.AgentKey, token *futago.AgentToken, a futago.Agent) (out futago.Enrolled, err error) {
 	now := s.m.now()
 	if until := now.AddDate(agentYears, 0, 0).UTC().Truncate(time.Second); until.Sub(a.ExpiresAt) > 24*time.Hour {
 		a.ExpiresAt = until
-		err = s.propose(ctx, &command.PutAgent{Agent: a, Token: token}, service.Actor{Name: "agent " + a.Name, Proposal: newProposalID()})
+		err = s.m.propose(ctx, &command.PutAgent{Agent: a, Token: token}, service.Actor{Name: "agent " + a.Name, Proposal: newProposalID()})
 		if err != nil {
 			return out, err
 		}

@@ -28,11 +28,11 @@ func (m *Manager) ShowSwitches(ctx context.Context, controller *controllerlink.C
 func (m *Manager) Abandoned(ctx context.Context, lives <-chan struct{}) { m.abandoned(ctx, lives) }
 
 // Orders is what the log has for agents.
-func (m *Manager) Orders() agents.Runs { return orders{backend{m}} }
+func (m *Manager) Orders() agents.Runs { return orders{m} }
 
 // AgentFacilities has the host of an agent registered, and returns what it serves then.
 func (m *Manager) AgentFacilities(ctx context.Context, p futago.AgentPoll) (served []futago.FacilityID, problem string, err error) {
-	_, err = backend{m}.registerHost(ctx, p)
+	_, err = m.agentService().registerHost(ctx, p)
 	served, problem = roster{m}.Agent(p)
 	return served, problem, err
 }
@@ -48,7 +48,7 @@ func (m *Manager) TidyTransfers(ctx context.Context, before time.Time) error {
 
 // Propose brings an entry into the log, past the checks of the API.
 func (m *Manager) Propose(ctx context.Context, p command.Proposal) error {
-	return backend{m}.propose(ctx, p, service.Actor{Name: "eve", Local: true, Proposal: newProposalID()})
+	return m.propose(ctx, p, service.Actor{Name: "eve", Local: true, Proposal: newProposalID()})
 }
 
 // GroupState is what the log has of a group.
@@ -126,7 +126,7 @@ func (m *Manager) Stored(ctx context.Context, class, name string) ([]byte, error
 
 // OrderInClear orders a run as a release before 0.7.0 did, without sealing its secrets.
 func (m *Manager) OrderInClear(ctx context.Context, b futago.RunBatch, node futago.FacilityID) error {
-	return backend{m}.propose(ctx, &command.OrderRuns{Batch: b, Nodes: []futago.FacilityID{node}}, service.Actor{Name: "test", Proposal: newProposalID()})
+	return m.propose(ctx, &command.OrderRuns{Batch: b, Nodes: []futago.FacilityID{node}}, service.Actor{Name: "test", Proposal: newProposalID()})
 }
 
 // EndWithOutput stores output that no agent has masked.

@@ -154,7 +154,7 @@ func (s fenceService) Drill(ctx context.Context, by, device string, force bool) 
 			return s.drillNode(ctx, by, d, force)
 		}
 	}
-	if err := backend(s).mayDrill(ctx, force); err != nil {
+	if err := s.m.clusterService().mayDrill(ctx, force); err != nil {
 		return r, err
 	}
 	if err := drillInterrupts(s.m.status(ctx).Groups, s.m.node.Member.Peer()); err != nil && !force {

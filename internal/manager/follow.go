@@ -29,9 +29,9 @@ const (
 	followStall = 30 * time.Second
 )
 
-// FollowRun implements [httpapi.RunBackend]. Output comes to the leader alone, so that a
+// FollowRun implements [service.Runs]. Output comes to the leader alone, so that a
 // standby has it from there.
-func (s backend) FollowRun(ctx context.Context, name string, from futago.OutputPlace, take func(futago.RunNews) error) error {
+func (s runService) FollowRun(ctx context.Context, name string, from futago.OutputPlace, take func(futago.RunNews) error) error {
 	ses, err := s.m.session()
 	if err != nil {
 		return err
@@ -45,13 +45,13 @@ func (s backend) FollowRun(ctx context.Context, name string, from futago.OutputP
 			"run": {name}, "stdout": {strconv.FormatUint(from.Stdout, 10)}, "stderr": {strconv.FormatUint(from.Stderr, 10)},
 		}.Encode(), take)
 	}
-	f := runFollower{backend: s, name: name, place: from, take: take, finder: runsecrets.Finder{Replica: ses.replica}}
-	return s.ofLeader(f.run(ctx))
+	f := runFollower{m: s.m, name: name, place: from, take: take, finder: runsecrets.Finder{Replica: ses.replica}}
+	return s.m.ofLeader(f.run(ctx))
 }
 
 // runFollower follows one run at the leader.
 type runFollower struct {
-	backend
+	m     *Manager
 	name  string
 	place futago.OutputPlace // what take has had
 	told  futago.RunState
@@ -83,11 +83,11 @@ func (f *runFollower) run(ctx context.Context) error {
 
 // look returns the run's state, and tells of a new one. The last one comes after all output.
 func (f *runFollower) look(ctx context.Context) (futago.RunState, error) {
-	if err := f.leads(); err != nil {
+	if err := f.m.leads(); err != nil {
 		return "", err
 	}
 	batch, node := futago.CutRunName(f.name)
-	p, err := f.m.runs().Runs(ctx, futago.RunQuery{Batch: batch, Facility: node, Limit: 1})
+	p, err := f.m.runService().Runs(ctx, futago.RunQuery{Batch: batch, Facility: node, Limit: 1})
 	switch {
 	case err != nil:
 		return "", err
@@ -183,7 +183,7 @@ func (f *runFollower) pass(p futago.OutputPart) error {
 
 // rest passes what the result has and the agent did not send, and tells of the end.
 func (f *runFollower) rest(ctx context.Context) error {
-	r, err := f.m.runs().Run(ctx, f.name)
+	r, err := f.m.runService().Run(ctx, f.name)
 	if err != nil {
 		return err
 	}
@@ -241,9 +241,9 @@ func (m *Manager) answerOutput(w http.ResponseWriter, r *http.Request) {
 	var errs [2]error
 	from.Stdout, errs[0] = strconv.ParseUint(q.Get("stdout"), 10, 64)
 	from.Stderr, errs[1] = strconv.ParseUint(q.Get("stderr"), 10, 64)
-	err := cmp.Or(errs[0], errs[1], backend{m}.leads())
+	err := cmp.Or(errs[0], errs[1], m.leads())
 	if err == nil {
-		err = backend{m}.FollowRun(r.Context(), q.Get("run"), from, func(n futago.RunNews) error { return tell(peerNews{RunNews: n}) })
+		err = m.runService().FollowRun(r.Context(), q.Get("run"), from, func(n futago.RunNews) error { return tell(peerNews{RunNews: n}) })
 	}
 	if err != nil {
 		_ = tell(peerNews{Error: link.ErrorOf(err)}) // the asker sees a broken answer

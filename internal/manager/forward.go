@@ -11,8 +11,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/raftfsm/command"
 )
 
 const (
@@ -115,20 +113,4 @@ func (p positionWriter) WriteHeader(status int) {
 	}
 	p.Header().Set(appliedHeader, strconv.FormatUint(index, 10))
 	p.ResponseWriter.WriteHeader(status)
-}
-
-func (s clusterService) Applied(ctx context.Context, id command.ID) bool {
-	ses, err := s.m.session()
-	if err != nil {
-		return false
-	}
-	applied, err := ses.store.Remembered(ctx, id)
-	return err == nil && applied
-}
-
-func (s clusterService) ClusterVersion() (v clusterversion.Version) {
-	if ses, err := s.m.session(); err == nil {
-		v = ses.machine.Version()
-	}
-	return v
 }

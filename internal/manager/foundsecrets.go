@@ -19,7 +19,7 @@ func (o orders) sealFound(ctx context.Context, r *futago.RunResult) error {
 	}
 	run, err := ses.store.Run(ctx, r.Run)
 	if futago.CodeOf(err) == futago.CodeNotFound { // a new leader may still be catching up
-		if err = o.VerifyRead(ctx); err == nil {
+		if err = o.m.clusterService().VerifyRead(ctx); err == nil {
 			run, err = ses.store.Run(ctx, r.Run)
 		}
 	}

@@ -29,7 +29,7 @@ func (m *Manager) groupReports(ctx context.Context) (coordinator.Status, error) 
 
 // notLeading names the leader, if there is one.
 func (m *Manager) notLeading() error {
-	return cmp.Or[error](backend{m}.leads(), futago.Errorf(futago.CodeUnavailable, "manager %s is not the acting leader", m.node.Member))
+	return cmp.Or[error](m.leads(), futago.Errorf(futago.CodeUnavailable, "manager %s is not the acting leader", m.node.Member))
 }
 
 // answerGroupHost answers a host that runs groups.

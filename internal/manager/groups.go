@@ -14,15 +14,14 @@ import (
 	"github.com/futago/futago/internal/failover/server/coordinator"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/serve"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
 )
 
-// Groups implements [httpapi.GroupBackend]. The managers' own comes first.
-func (s backend) Groups(ctx context.Context) ([]futago.GroupStatus, error) {
+// Groups implements [service.Groups]. The managers' own comes first.
+func (s groupService) Groups(ctx context.Context) ([]futago.GroupStatus, error) {
 	var st futago.ClusterStatus
 	var asked sync.WaitGroup
 	asked.Go(func() { st = s.m.members(ctx) }) // which takes a second when one does not answer
@@ -36,7 +35,7 @@ func (s backend) Groups(ctx context.Context) ([]futago.GroupStatus, error) {
 
 // definedGroups are those that people have made. What the hosts say is the leader's to know:
 // without one there is only what the log has.
-func (s backend) definedGroups(ctx context.Context) (list []futago.GroupStatus, err error) {
+func (s groupService) definedGroups(ctx context.Context) (list []futago.GroupStatus, err error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -54,7 +53,7 @@ func (s backend) definedGroups(ctx context.Context) (list []futago.GroupStatus, 
 	return list, err
 }
 
-func (s backend) Group(ctx context.Context, name string) (g futago.Group, err error) {
+func (s groupService) Group(ctx context.Context, name string) (g futago.Group, err error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return g, err
@@ -72,11 +71,7 @@ func isOwn(name string, err error) bool {
 	return name == futago.ManagersGroup && futago.CodeOf(err) == futago.CodeNotFound
 }
 
-func (s backend) PutGroup(ctx context.Context, a service.Actor, g futago.Group) error {
-	return serve.SetObjects(ctx, s.m.services.Host, a, kinds.Groups, serve.Given(g))
-}
-
-func (s backend) DeleteGroup(ctx context.Context, a service.Actor, name string) error {
+func (s groupService) DeleteGroup(ctx context.Context, a service.Actor, name string) error {
 	err := s.m.services.RemoveObject(ctx, a, kinds.Groups, name)
 	if isOwn(name, err) {
 		return errBuiltIn("deleted")
@@ -84,8 +79,8 @@ func (s backend) DeleteGroup(ctx context.Context, a service.Actor, name string) 
 	return err
 }
 
-// OperateGroup implements [httpapi.GroupBackend].
-func (s backend) OperateGroup(ctx context.Context, a service.Actor, name string, w futago.GroupWord) error {
+// OperateGroup implements [service.Groups].
+func (s groupService) OperateGroup(ctx context.Context, a service.Actor, name string, w futago.GroupWord) error {
 	confirmed, err := s.confirmOff(ctx, a, name, w)
 	if err != nil {
 		return err
@@ -110,12 +105,8 @@ func (s backend) OperateGroup(ctx context.Context, a service.Actor, name string,
 				return nil, err
 			}
 		}
-		current := ses.machine.Version() >= clusterversion.V6
-		state.Awaits = state.Awaits && current // an older apply would keep the wait after a stop
 		next, err := placement.Operate(g, state, w, a.Name, s.m.now())
-		if current {
-			next = placement.ObserveBeforeRelease(state, next)
-		}
+		next = placement.ObserveBeforeRelease(state, next)
 		report := groupfact.Report.New(name, next.WhyFact)
 		return &command.StepGroup{State: next, Reports: []string{next.Why}, Facts: []*futago.Fact{report}}, err
 	})
@@ -133,7 +124,7 @@ var errNotAwaited = errors.New("no group waits for that host")
 
 // confirmOff ends the waits of all groups for a host that a lost history has left behind, if a
 // release confirms that it is off. It reports whether there was such a wait.
-func (s backend) confirmOff(ctx context.Context, a service.Actor, group string, w futago.GroupWord) (confirmed bool, _ error) {
+func (s groupService) confirmOff(ctx context.Context, a service.Actor, group string, w futago.GroupWord) (confirmed bool, _ error) {
 	if w.Verb != "release" || w.Host == "" {
 		return false, nil
 	}
@@ -170,8 +161,8 @@ func endWaitFor(ctx context.Context, ses *session, group string, off futago.Memb
 	return nil, errNotAwaited
 }
 
-// GroupHosts implements [httpapi.GroupBackend].
-func (s backend) GroupHosts(ctx context.Context) ([]futago.GroupHostState, error) {
+// GroupHosts implements [service.Groups].
+func (s groupService) GroupHosts(ctx context.Context) ([]futago.GroupHostState, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -194,8 +185,8 @@ func (s *session) groupHosts(ctx context.Context) ([]futago.GroupHostState, erro
 	return list, err
 }
 
-// OperateGroupHost implements [httpapi.GroupBackend].
-func (s backend) OperateGroupHost(ctx context.Context, a service.Actor, id futago.MemberID, w futago.GroupHostWord) error {
+// OperateGroupHost implements [service.Groups].
+func (s groupService) OperateGroupHost(ctx context.Context, a service.Actor, id futago.MemberID, w futago.GroupHostWord) error {
 	return s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
 		list, err := ses.groupHosts(ctx)
 		if err != nil {
@@ -223,7 +214,7 @@ func (s backend) OperateGroupHost(ctx context.Context, a service.Actor, id futag
 
 // stepOn proposes the step that next makes of the present state, and anew while others take
 // steps meanwhile. A request that is repeated gets the answer that it got.
-func (s backend) stepOn(ctx context.Context, a service.Actor, next func(context.Context, *session) (command.Proposal, error)) error {
+func (s groupService) stepOn(ctx context.Context, a service.Actor, next func(context.Context, *session) (command.Proposal, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	for try := byte(0); ; try++ {
@@ -239,7 +230,7 @@ func (s backend) stepOn(ctx context.Context, a service.Actor, next func(context.
 		// Each try is a proposal of its own, or it would get the answer of the first.
 		own := a
 		own.Proposal[len(own.Proposal)-1] += try
-		if err = s.propose(ctx, p, own); futago.CodeOf(err) != futago.CodeConflict {
+		if err = s.m.propose(ctx, p, own); futago.CodeOf(err) != futago.CodeConflict {
 			return err
 		}
 		select {
@@ -249,4 +240,8 @@ func (s backend) stepOn(ctx context.Context, a service.Actor, next func(context.
 			return err
 		}
 	}
+}
+
+func (s groupService) SetGroups(ctx context.Context, a service.Actor, list []futago.Group) error {
+	return serve.SetObjects(ctx, s.Host, a, kinds.Groups, serve.Given(list...))
 }

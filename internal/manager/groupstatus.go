@@ -23,8 +23,8 @@ func (m *Manager) placeGroups(ctx context.Context, st *futago.ClusterStatus) {
 	if _, err := m.session(); err != nil {
 		return // this member's own state says why
 	}
-	list, groupsErr := backend{m}.definedGroups(ctx)
-	hosts, hostsErr := backend{m}.GroupHosts(ctx)
+	list, groupsErr := m.groupService().definedGroups(ctx)
+	hosts, hostsErr := m.groupService().GroupHosts(ctx)
 	describeGroups(st, list, hosts, cmp.Or(groupsErr, hostsErr))
 }
 

@@ -28,12 +28,12 @@ func (m *Manager) reportGuests(ctx context.Context, h guests.Host, r guest.Repor
 }
 
 // reportAgentGuests takes the report of an agent on a hypervisor.
-func reportAgentGuests(ctx context.Context, s backend, a futago.Agent, r guest.Report) (guest.Reply, error) {
-	nodes, _, err := s.m.agents.Monitored().Served(a)
+func reportAgentGuests(ctx context.Context, m *Manager, a futago.Agent, r guest.Report) (guest.Reply, error) {
+	nodes, _, err := m.agents.Monitored().Served(a)
 	if err != nil {
-		return guest.Reply{}, s.ofLeader(err)
+		return guest.Reply{}, m.ofLeader(err)
 	}
-	return s.m.reportGuests(ctx, guests.Host{ID: a.ID, Name: "agent " + a.Name, Nodes: nodes}, r)
+	return m.reportGuests(ctx, guests.Host{ID: a.ID, Name: "agent " + a.Name, Nodes: nodes}, r)
 }
 
 // serveGuestReport takes the report of a manager's host.

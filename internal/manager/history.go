@@ -7,7 +7,7 @@ import (
 	"github.com/futago/futago/internal/recovery/forecast"
 )
 
-func (s backend) Switches(ctx context.Context, before uint64, limit int) ([]futago.Switch, error) {
+func (s clusterService) Switches(ctx context.Context, before uint64, limit int) ([]futago.Switch, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -15,7 +15,7 @@ func (s backend) Switches(ctx context.Context, before uint64, limit int) ([]futa
 	return ses.store.Switches(ctx, before, limit)
 }
 
-func (s backend) Switch(ctx context.Context, term uint64) (futago.Switch, error) {
+func (s clusterService) Switch(ctx context.Context, term uint64) (futago.Switch, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.Switch{}, err
@@ -26,7 +26,7 @@ func (s backend) Switch(ctx context.Context, term uint64) (futago.Switch, error)
 // recentSwitches are those that a forecast looks for measurements in.
 const recentSwitches = 100
 
-func (s backend) WhatIf(ctx context.Context) (futago.Forecast, error) {
+func (s clusterService) WhatIf(ctx context.Context) (futago.Forecast, error) {
 	timing := s.m.cfg.Timing
 	o := forecast.Options{
 		Heartbeat: timing.Timers().Heartbeat, Lease: timing.Timers().Lease, Floating: len(s.m.cfg.Floating.Addresses) > 0,

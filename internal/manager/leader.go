@@ -70,7 +70,7 @@ func (m *Manager) taskHost(reign raftfsm.Reign) term.Host {
 		Backups: backups.Runner{
 			Cluster: m.node.ClusterName, DataDir: m.dir.Path(),
 			Backup: func(ctx context.Context, passphrase string, to io.Writer) error {
-				return backend{m}.Backup(ctx, passphrase, func(context.Context, string) io.Writer { return to })
+				return m.clusterService().Backup(ctx, passphrase, func(context.Context, string) io.Writer { return to })
 			},
 		},
 	}

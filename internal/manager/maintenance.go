@@ -87,7 +87,7 @@ func fit(other answer, leader futago.MemberID, applied uint64, register *futago.
 
 // PutMaintenance begins or changes a manager's maintenance, and waits for the
 // other one to lead.
-func (s backend) PutMaintenance(ctx context.Context, a service.Actor, w futago.Maintenance, force bool) (futago.Maintenance, error) {
+func (s clusterService) PutMaintenance(ctx context.Context, a service.Actor, w futago.Maintenance, force bool) (futago.Maintenance, error) {
 	now := s.m.now()
 	if !w.Active(now) || w.Until.Sub(now) > maintenanceMost {
 		return w, futago.Errorf(futago.CodeInvalid, "maintenance until %s: that is not within the next 30 days", w.Until.Format(time.RFC3339)).
@@ -95,14 +95,14 @@ func (s backend) PutMaintenance(ctx context.Context, a service.Actor, w futago.M
 	}
 	w.By, w.Until = a.Name, w.Until.UTC()
 	if w.Member.Peer() == "" {
-		return w, maintainNode(ctx, s, a, w.Member, &w)
+		return w, maintainNode(ctx, s.m, a, w.Member, &w)
 	}
 	if !force {
 		if err := s.dispensable(ctx, w.Member); err != nil {
 			return w, err
 		}
 	}
-	if err := s.propose(ctx, &command.PutMaintenance{Maintenance: w}, a); err != nil {
+	if err := s.m.propose(ctx, &command.PutMaintenance{Maintenance: w}, a); err != nil {
 		return w, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, handoverPatience)
@@ -119,7 +119,7 @@ func (s backend) PutMaintenance(ctx context.Context, a service.Actor, w futago.M
 
 // dispensable refuses the maintenance of a manager whose host cannot be taken
 // away now.
-func (s backend) dispensable(ctx context.Context, id futago.MemberID) error {
+func (s clusterService) dispensable(ctx context.Context, id futago.MemberID) error {
 	st := s.m.status(ctx)
 	o, works := forecast.Of(&st, forecast.Options{}).Outcome(futago.Fault{Part: futago.PartHost, Member: id})
 	if !works || o.Service == futago.ServiceGoesOn {
@@ -134,9 +134,9 @@ func (s backend) dispensable(ctx context.Context, id futago.MemberID) error {
 }
 
 // EndMaintenance ends a manager's maintenance before its time.
-func (s backend) EndMaintenance(ctx context.Context, a service.Actor, id futago.MemberID) error {
+func (s clusterService) EndMaintenance(ctx context.Context, a service.Actor, id futago.MemberID) error {
 	if id.Peer() == "" {
-		return maintainNode(ctx, s, a, id, nil)
+		return maintainNode(ctx, s.m, a, id, nil)
 	}
-	return s.propose(ctx, &command.EndMaintenance{Member: id}, a)
+	return s.m.propose(ctx, &command.EndMaintenance{Member: id}, a)
 }

@@ -9,14 +9,14 @@ import (
 
 // checkNoGroupNeeds refuses to revoke the identity with which a node renews the lease of a running group.
 // An ordered move or stop is enough, so that a host cannot prevent its own revocation.
-func checkNoGroupNeeds(ctx context.Context, s backend, agent string) error {
-	hosts, err := s.GroupHosts(ctx)
+func checkNoGroupNeeds(ctx context.Context, m *Manager, agent string) error {
+	hosts, err := m.groupService().GroupHosts(ctx)
 	i := slices.IndexFunc(hosts, func(h futago.GroupHostState) bool { return h.Pair != "" && h.Agent == agent })
 	if err != nil || i < 0 {
 		return err
 	}
 	node := hosts[i].Host
-	list, err := s.Groups(ctx)
+	list, err := m.groupService().Groups(ctx)
 	for _, g := range list {
 		needsLease := g.State.Host == node && !g.State.Held
 		if needsLease && g.Whole() == futago.GroupRunning {

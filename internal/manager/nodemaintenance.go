@@ -15,9 +15,9 @@ func errNoGroupHost(id futago.MemberID) error {
 }
 
 // maintainNode begins, changes or, with nil, ends the maintenance of a pair's node.
-func maintainNode(ctx context.Context, s backend, a service.Actor, id futago.MemberID, work *futago.Maintenance) error {
-	active := func(h futago.GroupHostState) bool { return h.Maintenance != nil && h.Maintenance.Active(s.m.now()) }
-	return s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
+func maintainNode(ctx context.Context, m *Manager, a service.Actor, id futago.MemberID, work *futago.Maintenance) error {
+	active := func(h futago.GroupHostState) bool { return h.Maintenance != nil && h.Maintenance.Active(m.now()) }
+	return m.groupService().stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
 		site, err := ses.store.GroupSite(ctx)
 		if err != nil {
 			return nil, err

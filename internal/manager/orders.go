@@ -19,7 +19,7 @@ import (
 type roster struct{ m *Manager }
 
 func (r roster) index() (*node.Index, error) {
-	return backend(r).Repository(context.Background())
+	return r.m.services.Repository(context.Background())
 }
 
 func (r roster) Agent(p futago.AgentPoll) (served []futago.FacilityID, problem string) {
@@ -63,7 +63,7 @@ func (r roster) AgentsFor(node futago.FacilityID) []futago.Agent {
 }
 
 // orders is what the log has for agents, and where their reports go.
-type orders struct{ backend }
+type orders struct{ m *Manager }
 
 // switches take rules out of force, for tests that must notice a missing one; see package
 // rulesoff.
@@ -181,11 +181,11 @@ func (o orders) decide(ctx context.Context, a futago.Agent, run string, p comman
 	}
 	if r, open := ses.machine.OpenRun(run); open {
 		if changed, _ := change(&r); changed {
-			return o.propose(ctx, p, actor(a))
+			return o.m.propose(ctx, p, actor(a))
 		}
 	}
 	// That it changes nothing is certain when this manager leads still, and has everything.
-	if err := o.VerifyRead(ctx); err != nil {
+	if err := o.m.clusterService().VerifyRead(ctx); err != nil {
 		return err
 	}
 	r, err := ses.store.Run(ctx, run)
@@ -194,7 +194,7 @@ func (o orders) decide(ctx context.Context, a futago.Agent, run string, p comman
 	}
 	switch changed, refused := change(&r); {
 	case changed:
-		return o.propose(ctx, p, actor(a))
+		return o.m.propose(ctx, p, actor(a))
 	case refused != nil:
 		return refused
 	default:
@@ -235,7 +235,7 @@ func (o orders) Restarted(ctx context.Context, a futago.Agent, p futago.AgentPol
 // bereave ends the runs of an agent that was removed: nobody will take their results.
 func (o orders) bereave(ctx context.Context, who service.Actor, agent string) error {
 	for q := (futago.RunQuery{State: futago.RunStateGranted, Limit: futago.MaxPage}); ; {
-		p, err := o.m.runs().Runs(ctx, q)
+		p, err := o.m.runService().Runs(ctx, q)
 		if err != nil {
 			return err
 		}
@@ -255,7 +255,7 @@ func (o orders) bereave(ctx context.Context, who service.Actor, agent string) er
 
 // abandon ends a run that was started, and of which nobody can say more.
 func (o orders) abandon(ctx context.Context, who service.Actor, r *futago.Run, why string) error {
-	return o.propose(ctx, &command.EndRun{Result: futago.RunResult{
+	return o.m.propose(ctx, &command.EndRun{Result: futago.RunResult{
 		Run: r.Name, Facility: r.Facility, Request: r.Request, End: futago.RunIndeterminate, Detail: why,
 	}}, who)
 }

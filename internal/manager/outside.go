@@ -74,7 +74,7 @@ func (m *Manager) answerJoinToken(w http.ResponseWriter, r *http.Request) {
 	var a tokenAnswer
 	id, err := m.dir.Keys().VerifyMember(m.node.ClusterID, r.TLS.PeerCertificates)
 	if err == nil {
-		a.Token, err = backend{m}.IssueJoinToken(r.Context(), id, tokenLife)
+		a.Token, err = m.clusterService().IssueJoinToken(r.Context(), id, tokenLife)
 	}
 	a.Error = link.ErrorOf(err)
 	m.log.Info("a host requested a join token for its own member", "asks", string(id), "err", err)

@@ -103,15 +103,15 @@ func managersProblem(st *futago.ClusterStatus, g *futago.GroupStatus) string {
 }
 
 // ownGroup does to the managers' own group what a person says. A move is a switch.
-func (s backend) ownGroup(ctx context.Context, a service.Actor, w futago.GroupWord) error {
-	leader, _ := s.Leader()
+func (s groupService) ownGroup(ctx context.Context, a service.Actor, w futago.GroupWord) error {
+	leader, _ := s.m.clusterService().Leader()
 	switch {
 	case w.Host != "" && w.Host.Peer() == "":
 		return futago.Errorf(futago.CodeInvalid, "member %q has no floating addresses", w.Host).WithAction("name a or b")
 	case w.Verb == futago.GroupVerbMove && w.Host != "" && w.Host == leader:
 		return futago.Errorf(futago.CodeConflict, "manager %s is already the leader", leader)
 	case w.Verb == futago.GroupVerbMove:
-		return s.SwitchLeader(ctx, a)
+		return s.m.clusterService().SwitchLeader(ctx, a)
 	case w.Verb == futago.GroupVerbStart && leader == "":
 		return futago.Errorf(futago.CodeUnavailable, "there is no leader").WithAction("see futago status for what is missing")
 	case w.Verb == futago.GroupVerbStart && w.Host != "" && w.Host != leader:

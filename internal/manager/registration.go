@@ -13,15 +13,15 @@ import (
 // registerHost makes a node of the host of an agent that fits none, where a rule of
 // registration says so.
 // For a trial poll, it only returns the node that it would add.
-func (s backend) registerHost(ctx context.Context, p futago.AgentPoll) (futago.FacilityID, error) {
-	x, err := s.Repository(ctx)
+func (s agentService) registerHost(ctx context.Context, p futago.AgentPoll) (futago.FacilityID, error) {
+	x, err := s.m.services.Repository(ctx)
 	if err != nil {
 		return "", err
 	}
 	if served, _ := x.Agent(p); len(served) > 0 || len(p.Facilities) > 0 {
 		return "", nil
 	}
-	rules, err := s.Registration(ctx)
+	rules, err := s.m.nodeService().Registration(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -36,15 +36,15 @@ func (s backend) registerHost(ctx context.Context, p futago.AgentPoll) (futago.F
 }
 
 // classifyNodes gives an agent's platform to its nodes that have none. After a failure, the next poll repeats it.
-func classifyNodes(s backend, a futago.Agent, p futago.AgentPoll) {
-	nodes := s.m.agents.Unclassified(a, p)
+func classifyNodes(m *Manager, a futago.Agent, p futago.AgentPoll) {
+	nodes := m.agents.Unclassified(a, p)
 	if len(nodes) == 0 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), proposeTimeout)
 	defer cancel()
-	if err := s.m.platforms.add(ctx, &futago.AgentPoll{Platform: p.Platform, Facilities: nodes}, func(polls []*futago.AgentPoll) error {
-		_, err := s.ChangeRepository(ctx, service.Actor{Name: "registration", Proposal: newProposalID()}, func(e *node.Edit) error {
+	if err := m.platforms.add(ctx, &futago.AgentPoll{Platform: p.Platform, Facilities: nodes}, func(polls []*futago.AgentPoll) error {
+		_, err := m.nodeService().ChangeRepository(ctx, service.Actor{Name: "registration", Proposal: newProposalID()}, func(e *node.Edit) error {
 			for _, p := range polls {
 				for _, id := range p.Facilities {
 					e.Classify(id, p.Platform)
@@ -54,7 +54,7 @@ func classifyNodes(s backend, a futago.Agent, p futago.AgentPoll) {
 		})
 		return err
 	}); err != nil {
-		s.m.log.Warn("cannot store the platform that an agent reports", "agent", a.Name, "err", err)
+		m.log.Warn("cannot store the platform that an agent reports", "agent", a.Name, "err", err)
 	}
 }
 
@@ -104,12 +104,12 @@ func (r *registrations) add(ctx context.Context, p *futago.AgentPoll, commit fun
 
 // register makes nodes of several agents' hosts. One that cannot be registered does not
 // keep the others from it: its agent hears why with its next poll.
-func (s backend) register(ctx context.Context, rules []futago.RegistrationRule, polls []*futago.AgentPoll) error {
+func (s agentService) register(ctx context.Context, rules []futago.RegistrationRule, polls []*futago.AgentPoll) error {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	a := service.Actor{Name: "registration"}
 	_, _ = rand.Read(a.Proposal[:]) // never fails
-	done, err := s.ChangeRepository(ctx, a, func(e *node.Edit) error {
+	done, err := s.m.nodeService().ChangeRepository(ctx, a, func(e *node.Edit) error {
 		r := e.Registrar(rules)
 		for _, p := range polls {
 			if id, err := r.Add(p); err != nil {

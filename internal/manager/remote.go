@@ -14,7 +14,7 @@ import (
 
 // remoteFile opens a part of what a transfer to a node without an agent receives.
 func (m *Manager) remoteFile(ctx context.Context, run, part string) (io.ReadCloser, error) {
-	f, _, err := backend{m}.AgentFile(ctx, futago.Agent{ID: remote.Agent, Name: remote.Agent}, run, part)
+	f, _, err := m.agentService().AgentFile(ctx, futago.Agent{ID: remote.Agent, Name: remote.Agent}, run, part)
 	return f, err
 }
 

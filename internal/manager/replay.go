@@ -8,7 +8,7 @@ import (
 	"github.com/futago/futago/raftfsm/command"
 )
 
-func (s backend) Milestone(ctx context.Context, entry uint64) (futago.Milestone, error) {
+func (s clusterService) Milestone(ctx context.Context, entry uint64) (futago.Milestone, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.Milestone{}, err
@@ -16,7 +16,7 @@ func (s backend) Milestone(ctx context.Context, entry uint64) (futago.Milestone,
 	return ses.store.Milestone(ctx, entry)
 }
 
-func (s backend) Replays(ctx context.Context) ([]futago.Replay, error) {
+func (s clusterService) Replays(ctx context.Context) ([]futago.Replay, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
@@ -25,7 +25,7 @@ func (s backend) Replays(ctx context.Context) ([]futago.Replay, error) {
 }
 
 // Replay lets no trap into the history that this version cannot read back.
-func (s backend) Replay(ctx context.Context, a service.Actor, b futago.ReplayBatch) error {
+func (s clusterService) Replay(ctx context.Context, a service.Actor, b futago.ReplayBatch) error {
 	for i := range b.Events {
 		if e := &b.Events[i]; e.Into == 0 {
 			t, err := command.DecodeTrap(e.Trap)
@@ -37,5 +37,5 @@ func (s backend) Replay(ctx context.Context, a service.Actor, b futago.ReplayBat
 			}
 		}
 	}
-	return s.propose(ctx, &command.Replay{Batch: b}, a)
+	return s.m.propose(ctx, &command.Replay{Batch: b}, a)
 }

@@ -48,27 +48,19 @@ func (s *session) locate(ctx context.Context, events []futago.Event) error {
 	return nil
 }
 
-func (s backend) Repository(ctx context.Context) (*node.Index, error) {
-	ses, err := s.m.session()
-	if err != nil {
-		return nil, err
-	}
-	return ses.repository(ctx)
-}
-
 // changePause is how long a standby may need to see what the leader refused a change for.
 const changePause = 100 * time.Millisecond
 
-// ChangeRepository implements [httpapi.Backend].
-func (s backend) ChangeRepository(ctx context.Context, a service.Actor, edit func(*node.Edit) error) ([]node.Difference, error) {
-	e, err := s.m.services.Editor(service.Actor(a))
+// ChangeRepository implements [service.Nodes].
+func (s nodeService) ChangeRepository(ctx context.Context, a service.Actor, edit func(*node.Edit) error) ([]node.Difference, error) {
+	e, err := s.m.services.Editor(a)
 	if err != nil {
 		return nil, err
 	}
 	return e.ChangeRepository(ctx, edit)
 }
 
-func (s backend) Registration(ctx context.Context) (futago.Registration, error) {
+func (s nodeService) Registration(ctx context.Context) (futago.Registration, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.Registration{}, err
@@ -76,7 +68,7 @@ func (s backend) Registration(ctx context.Context) (futago.Registration, error) 
 	return ses.store.Registration(ctx)
 }
 
-func (s backend) PutRegistration(ctx context.Context, a service.Actor, want futago.Registration) (futago.Registration, error) {
+func (s nodeService) PutRegistration(ctx context.Context, a service.Actor, want futago.Registration) (futago.Registration, error) {
 	err := serve.SetObjects(ctx, s.m.services.Host, a, kinds.Registration, func(ctx context.Context) ([]futago.Registration, error) {
 		x, err := s.Repository(ctx)
 		if err != nil {
@@ -92,4 +84,8 @@ func (s backend) PutRegistration(ctx context.Context, a service.Actor, want futa
 	})
 	want.Revision++
 	return want, err
+}
+
+func (s nodeService) Repository(ctx context.Context) (*node.Index, error) {
+	return s.m.services.Repository(ctx)
 }

@@ -136,7 +136,7 @@ func (p *resealPass) nodes(ctx context.Context) error {
 			}
 		}
 		if current, err = resealEach(p, current); err == nil && len(current) > 0 {
-			err = backend{p.m}.propose(ctx, &command.ChangeRepository{Revision: x.Revision(), Change: futago.RepositoryChange{Nodes: current}}, p.actor())
+			err = p.m.propose(ctx, &command.ChangeRepository{Revision: x.Revision(), Change: futago.RepositoryChange{Nodes: current}}, p.actor())
 		}
 		if err != nil && futago.CodeOf(err) != futago.CodeConflict {
 			return err

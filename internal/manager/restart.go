@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm"
 )
 
@@ -44,9 +43,6 @@ func stampLeadership(ctx context.Context, m *Manager) {
 // explainRestart describes the outage of a manager that led before its controller started, while the other is away.
 func explainRestart(m *Manager, ses *session, s *futago.Switch, r raftfsm.Reign) {
 	s.From, s.Cause = s.To, futago.CauseRestarted
-	if ses.machine.Version() < clusterversion.V4 {
-		s.Cause, s.Detail = futago.CauseSilent, "it restarted"
-	}
 	if !m.ledBefore.IsZero() {
 		s.Detect = futago.Duration(max(0, r.Campaign.Sub(m.ledBefore)))
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/internal/recovery/server/backups"
 	"github.com/futago/futago/internal/recovery/server/expiry"
 	"github.com/futago/futago/internal/recovery/server/takeover"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/service"
 )
@@ -115,9 +114,7 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 	}
 	backups.Report(ctx, s.replica.Records(), st)
 	history.Report(ctx, s.replica.Records(), st)
-	if st.ClusterVersion >= clusterversion.V2 {
-		if _, set, err := expiry.Policy(ctx, s.replica); err == nil && !set {
-			clusterfact.Advise(st, clusterfact.NoRetention.New())
-		}
+	if _, set, err := expiry.Policy(ctx, s.replica); err == nil && !set {
+		clusterfact.Advise(st, clusterfact.NoRetention.New())
 	}
 }

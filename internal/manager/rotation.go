@@ -9,7 +9,6 @@ import (
 	"net/http"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/keyring"
 	"github.com/futago/futago/internal/site/service"
 )
@@ -28,9 +27,6 @@ func (s clusterService) SecretKey() keyring.SecretKey {
 func (s clusterService) RotateSecretKey(ctx context.Context, a service.Actor) error {
 	ses, err := s.m.session()
 	if err != nil {
-		return err
-	}
-	if err := s.m.services.RequireVersion(ctx, clusterversion.V2); err != nil {
 		return err
 	}
 	ring, request := s.m.keyring(), hex.EncodeToString(a.Proposal[:])

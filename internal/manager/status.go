@@ -176,7 +176,6 @@ func (a *answer) fill(ms *futago.MemberStatus) {
 	ms.Reachable, ms.Role, ms.Term = true, a.Role, a.Term
 	ms.LastLog, ms.Commit, ms.Applied, ms.Hash = a.LastLog, a.Commit, a.Applied, a.Hash
 	ms.ClockOffset, ms.LogBytes, ms.Local = futago.Duration(a.offset.Round(100*time.Microsecond)), a.LogBytes, a.local.LocalStatus
-	ms.Local.Supports = max(ms.Local.Supports, clusterversion.V1)
 }
 
 // thirdVote describes the third vote as this member sees it, or as the leader

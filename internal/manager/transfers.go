@@ -41,13 +41,13 @@ func (m *Manager) roomFor(bytes int64) error {
 
 // granted returns the session, and the step of a transfer that a run is. Nobody but the
 // agent that was granted the run may take it, and only while it runs.
-func (s backend) granted(ctx context.Context, a futago.Agent, run, step string) (*session, *futago.JobTransfer, error) {
+func (s agentService) granted(ctx context.Context, a futago.Agent, run, step string) (*session, *futago.JobTransfer, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, nil, err
 	}
 	if !ses.raft.Acting() { // it may not know of the grant yet
-		return nil, nil, s.ofLeader(agents.ErrNotLeading)
+		return nil, nil, s.m.ofLeader(agents.ErrNotLeading)
 	}
 	r, err := ses.store.Run(ctx, run)
 	if err != nil {
@@ -63,7 +63,7 @@ func (s backend) granted(ctx context.Context, a futago.Agent, run, step string) 
 	return ses, task.Transfer, nil
 }
 
-func (s backend) PutAgentFile(ctx context.Context, a futago.Agent, run, part string, size, whole int64, data io.Reader) error {
+func (s agentService) PutAgentFile(ctx context.Context, a futago.Agent, run, part string, size, whole int64, data io.Reader) error {
 	ses, _, err := s.granted(ctx, a, run, futago.JobSend)
 	if err != nil {
 		return err
@@ -77,7 +77,7 @@ func (s backend) PutAgentFile(ctx context.Context, a futago.Agent, run, part str
 	return s.m.transfers.Replicate(ctx, run, part, size, whole)
 }
 
-func (s backend) AgentFile(ctx context.Context, a futago.Agent, run, part string) (io.ReadCloser, int64, error) {
+func (s agentService) AgentFile(ctx context.Context, a futago.Agent, run, part string) (io.ReadCloser, int64, error) {
 	ses, t, err := s.granted(ctx, a, run, futago.JobReceive)
 	if err != nil {
 		return nil, 0, err

@@ -89,9 +89,6 @@ func (p LinkPage) openAckLink(ctx context.Context, token string) (v ackVisit, er
 		return v, errAckLink
 	}
 	v.link = link
-	if p.Alerts == nil {
-		return v, rest.ErrUnsupported
-	}
 	stored, err := p.Objects.GetObject(ctx, notify.Channels, link.Channel)
 	if err == nil {
 		err = json.Unmarshal(stored.Value, &v.channel)

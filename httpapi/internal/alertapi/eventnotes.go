@@ -25,7 +25,7 @@ func noteRoutes(r routes) {
 	}, rest.Reads("events"), func(ctx context.Context, alerts service.Alerts, in *listInput) ([]eventnote.View, error) {
 		var events []futago.Event
 		for _, id := range in.IDs {
-			if e, err := r.Caller(ctx).Site.Event(ctx, id); err == nil {
+			if e, err := r.Caller(ctx).Events.Event(ctx, id); err == nil {
 				events = append(events, e)
 			} else if futago.CodeOf(err) != futago.CodeNotFound {
 				return nil, err

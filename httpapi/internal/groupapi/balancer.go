@@ -23,9 +23,6 @@ func balancerRoutes(r routes) {
 	}
 	rest.Errors(&status, http.StatusNotFound)
 	rest.Handle(rest.ForCaller(r.Router), status, rest.Reads("groups"), func(ctx context.Context, c rest.Caller, in *input) ([]lb.Service, error) {
-		if c.Groups == nil {
-			return []lb.Service{}, nil
-		}
 		return c.Groups.VirtualServices(ctx, in.Service)
 	})
 	diagnose := huma.Operation{

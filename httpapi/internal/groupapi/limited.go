@@ -4,6 +4,8 @@ import (
 	"context"
 	"strings"
 
+	"slices"
+
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/failover/groupdef"
@@ -84,4 +86,50 @@ func (v limited) NodeEvent(context.Context, futago.Agent, groupdef.NodeEvent) er
 
 func (v limited) NodeGuests(context.Context, futago.Agent, guest.Report) (guest.Reply, error) {
 	return guest.Reply{}, v.Closed("NodeGuests")
+}
+
+func (v limited) Groups(ctx context.Context) ([]futago.GroupStatus, error) {
+	list, err := v.next.Groups(ctx)
+	return access.Filter(list, func(g futago.GroupStatus) bool { return v.CheckPair(ctx, g.Pair) == nil }), err
+}
+
+func (v limited) Group(ctx context.Context, name string) (futago.Group, error) {
+	if err := v.CheckGroup(ctx, name); err != nil {
+		return futago.Group{}, err
+	}
+	return v.next.Group(ctx, name)
+}
+
+func (v limited) OperateGroup(ctx context.Context, a service.Actor, name string, w futago.GroupWord) error {
+	if err := v.CheckGroup(ctx, name); err != nil {
+		return err
+	}
+	return v.next.OperateGroup(ctx, a, name, w)
+}
+
+func (v limited) GroupHosts(ctx context.Context) ([]futago.GroupHostState, error) {
+	list, err := v.next.GroupHosts(ctx)
+	return access.Filter(list, func(h futago.GroupHostState) bool { return v.CheckPair(ctx, h.Pair) == nil }), err
+}
+
+func (v limited) OperateGroupHost(ctx context.Context, a service.Actor, id futago.MemberID, w futago.GroupHostWord) error {
+	visible, err := v.GroupHosts(ctx)
+	if err != nil {
+		return err
+	}
+	isOwn := slices.ContainsFunc(visible, func(h futago.GroupHostState) bool { return h.Host == id })
+	if !isOwn && v.Role.Scopes != nil {
+		return v.Role.Deny("access node or scope %q", id)
+	}
+	return v.next.OperateGroupHost(ctx, a, id, w)
+}
+
+// These are closed to custom roles.
+
+func (v limited) SetGroups(context.Context, service.Actor, []futago.Group) error {
+	return v.Closed("SetGroups")
+}
+
+func (v limited) DeleteGroup(context.Context, service.Actor, string) error {
+	return v.Closed("DeleteGroup")
 }

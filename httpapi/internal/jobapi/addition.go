@@ -13,13 +13,13 @@ import (
 )
 
 func additionRoute(router rest.Router) {
-	r := rest.For(router, func(c rest.Caller) service.Objects { return c.Objects })
+	r := rest.For(router, func(c rest.Caller) service.Jobs { return c.Jobs })
 	op := huma.Operation{
 		OperationID: "add-job", Method: http.MethodPost, Path: batch.AdditionsPath, Tags: tags, Summary: "Add a command with its schedule",
 		Description: "Creates a unit and a trigger of the same name in one change. Repeating it changes nothing, and enables no trigger. " +
 			"If either name has another definition, the response is 409.",
 	}
-	rest.Handle(r, op, rest.Only(futago.RoleOperator), func(ctx context.Context, objects service.Objects, in *rest.Body[batch.Addition]) (batch.Added, error) {
-		return objects.AddJob(ctx, r.Actor(ctx), in.Body)
+	rest.Handle(r, op, rest.Only(futago.RoleOperator), func(ctx context.Context, jobs service.Jobs, in *rest.Body[batch.Addition]) (batch.Added, error) {
+		return jobs.AddJob(ctx, r.Actor(ctx), in.Body)
 	})
 }

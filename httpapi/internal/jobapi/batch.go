@@ -50,7 +50,7 @@ func exportSessions(ctx context.Context, c rest.Caller, in *struct {
 ) ([]byte, error) {
 	var out exportBuffer
 	q := futago.SessionQuery{Unit: in.Unit, Open: in.Open, Result: in.Result, From: in.From, To: in.To, Day: in.Day}
-	err := sessioncsv.Export{Query: q, Jobs: in.Jobs, Zone: time.UTC}.Write(ctx, &out, c.Site)
+	err := sessioncsv.Export{Query: q, Jobs: in.Jobs, Zone: time.UTC}.Write(ctx, &out, c.Jobs)
 	return out, err
 }
 

@@ -5,24 +5,36 @@ import (
 	"maps"
 	"slices"
 
+	"cmp"
+	"fmt"
+	"time"
+
 	"github.com/futago/futago/httpapi/internal/redact"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/service"
 )
 
 // limited is the service as a custom role sees it.
 type limited struct {
 	rest.Limits
-	next service.Jobs // not embedded: a new method must state its limits to compile
+	next   service.Jobs // not embedded: a new method must state its limits to compile
+	rights Rights
 }
 
 // Limited returns the service within the limits of a custom role.
-func Limited(next service.Jobs, limits rest.Limits) service.Jobs { return limited{limits, next} }
+func Limited(next service.Jobs, limits rest.Limits, rights Rights) service.Jobs {
+	return limited{limits, next, rights}
+}
 
 func (v limited) StartDays(ctx context.Context, a service.Actor, req batch.BusinessDays) (batch.StartedDays, error) {
 	if err := v.CheckStored(ctx, req.Unit); err != nil {
@@ -71,8 +83,8 @@ func (v limited) visible(list []work.UnfinishedWork, err error) ([]work.Unfinish
 	return list, err
 }
 
-// CheckWork refuses work whose unit is outside the limits, now or in the work's latest session.
-func CheckWork(ctx context.Context, unlimited service.Jobs, limits rest.Limits, id string) error {
+// checkWork refuses work whose unit is outside the limits, now or in the work's latest session.
+func checkWork(ctx context.Context, unlimited service.Jobs, limits rest.Limits, id string) error {
 	unit, latest, err := unlimited.WorkUnits(ctx, id)
 	if err != nil {
 		return err
@@ -89,7 +101,7 @@ func CheckWork(ctx context.Context, unlimited service.Jobs, limits rest.Limits, 
 }
 
 func (v limited) OperateWork(ctx context.Context, a service.Actor, id string, op work.WorkOperation) (work.WorkOutcome, error) {
-	if err := CheckWork(ctx, v.next, v.Limits, id); err != nil {
+	if err := checkWork(ctx, v.next, v.Limits, id); err != nil {
 		return work.WorkOutcome{}, err
 	}
 	out, err := v.next.OperateWork(ctx, a, id, op)
@@ -124,4 +136,193 @@ func (v limited) SessionOutcomes(ctx context.Context, p futago.Period, unit futa
 			visit(of, whole)
 		}
 	})
+}
+
+func (v limited) JobUnits(ctx context.Context) ([]futago.JobUnitHead, error) {
+	all, err := v.next.JobUnits(ctx)
+	return access.Filter(all, func(u futago.JobUnitHead) bool { return v.Reads("jobs") && v.Role.HasUnit(u.ID) }), err
+}
+
+func (v limited) JobUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, error) {
+	if err := v.Role.CheckUnitName(id); err != nil {
+		return futago.JobUnit{}, err
+	}
+	return v.next.JobUnit(ctx, id)
+}
+
+// PlanJobs needs the unit's nodes, because a plan shows their variables.
+func (v limited) PlanJobs(ctx context.Context, s futago.JobStart, at time.Time) ([]futago.JobStep, error) {
+	if err := v.CheckStored(ctx, s.Unit); err != nil {
+		return nil, err
+	}
+	return v.next.PlanJobs(ctx, s, at)
+}
+
+func (v limited) DeleteJobUnit(ctx context.Context, a service.Actor, id futago.JobID) error {
+	if err := v.CheckStored(ctx, id); err != nil {
+		return err
+	}
+	if err := v.rights.MayRedefine(ctx, id, nil); err != nil {
+		return err
+	}
+	return v.next.DeleteJobUnit(ctx, a, id)
+}
+
+func (v limited) Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error) {
+	if !v.Reads("jobs") {
+		return futago.SessionPage{}, nil
+	}
+	list, err := rest.FillPage(&q.Before, func() ([]futago.SessionHead, uint64, error) {
+		p, err := v.next.Sessions(ctx, q)
+		return p.Sessions, p.Next, err
+	}, func(s futago.SessionHead) bool { return v.Role.HasUnit(s.Unit) })
+	for i := range list {
+		list[i].SessionStart = redact.Inputs(v.Role, list[i].SessionStart, list[i].Whole.Job)
+	}
+	return futago.SessionPage{Sessions: list, Next: q.Before}, err
+}
+
+func (v limited) Session(ctx context.Context, id string) (futago.SessionDetail, error) {
+	s, err := v.next.Session(ctx, id)
+	if err == nil && (!v.Reads("jobs") || !v.Role.HasUnit(s.Unit)) {
+		return futago.SessionDetail{}, v.Role.Deny("access job session %q", id)
+	}
+	if err != nil {
+		return s, err
+	}
+	r, err := v.Reach(ctx)
+	s.SessionStart = redact.Inputs(v.Role, s.SessionStart, s.Whole.Job)
+	s.Whole = redact.Captures(s.Whole, func(node futago.FacilityID) bool { return err == nil && v.Reads("runs") && r.Covers(node) })
+	return s, err
+}
+
+func (v limited) OperateSession(ctx context.Context, a service.Actor, op futago.JobOperation) (string, error) {
+	u, err := v.next.SessionUnit(ctx, op.Session)
+	if err == nil {
+		err = v.Check(ctx, func(r access.Reach) error { return r.CheckUnit(u) })
+	}
+	if err == nil && op.Verb == batch.Resume { // another session of its work may continue instead
+		err = checkWork(ctx, v.next, v.Limits, op.Session)
+	}
+	if err != nil {
+		return "", err
+	}
+	return v.next.OperateSession(ctx, a, op)
+}
+
+func (v limited) Triggers(ctx context.Context) ([]futago.TriggerStatus, error) {
+	r, err := v.Reach(ctx)
+	if err != nil || !v.Reads("triggers") {
+		return nil, err
+	}
+	all, err := v.next.Triggers(ctx)
+	list := access.Filter(all, func(t futago.TriggerStatus) bool { return v.Role.HasUnit(t.Start.Unit) })
+	for i := range list {
+		list[i] = r.MaskTrigger(list[i])
+	}
+	return list, err
+}
+
+func (v limited) Trigger(ctx context.Context, name string) (futago.Trigger, error) {
+	t, err := v.next.Trigger(ctx, name)
+	if err != nil {
+		return t, err
+	}
+	if !v.Role.HasUnit(t.Start.Unit) {
+		return futago.Trigger{}, v.Role.Deny("access trigger %q", name)
+	}
+	r, err := v.Reach(ctx)
+	if err != nil {
+		return futago.Trigger{}, err
+	}
+	return r.MaskTrigger(futago.TriggerStatus{Trigger: t}).Trigger, nil
+}
+
+func (v limited) PlanTriggers(ctx context.Context, from, until time.Time, limit batch.PlanLimit) (futago.TriggerPlan, error) {
+	p, err := v.next.PlanTriggers(ctx, from, until, limit)
+	p.Starts = access.Filter(p.Starts, func(s futago.PlannedStart) bool { return v.Role.HasUnit(s.Unit) })
+	return p, err
+}
+
+func (v limited) DeleteTrigger(ctx context.Context, a service.Actor, name string) error {
+	if err := v.CheckStoredTrigger(ctx, name); err != nil {
+		return err
+	}
+	return v.next.DeleteTrigger(ctx, a, name)
+}
+
+func (v limited) SetJobUnits(ctx context.Context, a service.Actor, list []futago.JobUnit) ([]string, error) {
+	for _, u := range list {
+		if err := v.Check(ctx, func(r access.Reach) error {
+			return cmp.Or(r.CheckStored(u.ID), u.Validate(), r.CheckUnit(u), r.CheckConditions(u))
+		}); err != nil {
+			return nil, fmt.Errorf("unit %s: %w", u.ID, err)
+		}
+		if err := v.rights.MayRedefine(ctx, u.ID, &u); err != nil {
+			return nil, fmt.Errorf("unit %s: %w", u.ID, err)
+		}
+	}
+	return v.next.SetJobUnits(ctx, a, list)
+}
+
+func (v limited) SetTriggers(ctx context.Context, a service.Actor, list []futago.Trigger) ([]string, error) {
+	for _, t := range list {
+		if err := cmp.Or(v.CheckStoredTrigger(ctx, t.Name), v.CheckTrigger(ctx, t)); err != nil {
+			return nil, fmt.Errorf("trigger %s: %w", t.Name, err)
+		}
+		if err := v.checkTriggerStarts(ctx, a, t); err != nil {
+			return nil, err
+		}
+	}
+	return v.next.SetTriggers(ctx, a, list)
+}
+
+// checkTriggerStarts refuses a trigger that adds or changes a start which the account could not ask for itself.
+func (v limited) checkTriggerStarts(ctx context.Context, a service.Actor, t futago.Trigger) error {
+	refusal := v.rights.MayStart(ctx, t.Start.Unit)
+	if futago.CodeOf(refusal) != futago.CodeForbidden {
+		return refusal
+	}
+	refusal = fmt.Errorf("trigger %s: this would start a job: %w", t.Name, refusal)
+	// Only a dry run can compare sealed variables.
+	recorder := &effect.Recorder{WantsFields: true}
+	dry := resource.WithRequest(effect.WithRecorder(ctx, recorder), &resource.Request{DryRun: true, Assumed: resource.RequestOf(ctx).Assumed})
+	dry = warning.WithReceiver(dry, func(string) {}) // the write itself gives them
+	if _, err := v.next.SetTriggers(dry, a, []futago.Trigger{t}); err != nil {
+		return err
+	}
+	changesStart := func(f effect.Field) bool {
+		disables := f.Path == "disabled" && t.Disabled
+		return !disables && f.Path != "description" && f.Path != "revision"
+	}
+	for _, c := range recorder.Report.Changes {
+		if c.Effect != effect.Changed || slices.ContainsFunc(c.Fields, changesStart) {
+			return refusal
+		}
+		if slices.ContainsFunc(c.Fields, func(f effect.Field) bool { return f.Path == "disabled" }) {
+			request := resource.RequestOf(ctx)
+			request.Notes = append(request.Notes, fact.Text(inputfact.CannotEnableAgain.New(v.Role.Name, t.Name, t.Start.Unit)))
+		}
+	}
+	return nil
+}
+
+// These have no limits beyond the permission of their routes.
+
+func (v limited) JobQueues(ctx context.Context) ([]futago.JobQueue, error) {
+	return v.next.JobQueues(ctx)
+}
+
+func (v limited) PutJobQueue(ctx context.Context, a service.Actor, q futago.JobQueue) error {
+	return v.next.PutJobQueue(ctx, a, q)
+}
+
+func (v limited) DeleteJobQueue(ctx context.Context, a service.Actor, name string) error {
+	return v.next.DeleteJobQueue(ctx, a, name)
+}
+
+// These are closed to custom roles.
+
+func (v limited) AddJob(context.Context, service.Actor, batch.Addition) (batch.Added, error) {
+	return batch.Added{}, v.Closed("AddJob")
 }

@@ -73,7 +73,7 @@ func (r Rights) mayWaive(ctx context.Context, list []work.UnfinishedWork) error 
 		case !limits.Role.Grants("jobs", access.Operate):
 			err = limits.Role.Deny("operate jobs")
 		case list[i].ID != "": // a file that is still being written has no record yet
-			err = CheckWork(ctx, r.All, limits, list[i].ID)
+			err = checkWork(ctx, r.All, limits, list[i].ID)
 		}
 		if err != nil {
 			return fmt.Errorf("this would give up unfinished work: %w", err)

@@ -127,5 +127,3 @@ func (v limited) MonitorReport(context.Context, futago.Agent, monitoring.Report)
 }
 
 func (v limited) TakeCall(context.Context, monitoring.CallRequest) error { return v.Closed("TakeCall") }
-
-func (v limited) RecordsUses() bool { return v.next.RecordsUses() }

@@ -56,7 +56,7 @@ type offerSite struct {
 
 func readOfferSite(ctx context.Context, c rest.Caller) (s offerSite, err error) {
 	s.monitors = c.Monitors
-	if s.Index, err = c.Site.Repository(ctx); err != nil {
+	if s.Index, err = c.Nodes.Repository(ctx); err != nil {
 		return s, err
 	}
 	if s.all, err = availableTemplates(ctx, c); err != nil {

@@ -34,9 +34,6 @@ func MountPrometheus(r chi.Router, server rest.Server) {
 
 func serveQuery(server rest.Server, w http.ResponseWriter, r *http.Request, endpoint timeseries.Endpoint) error {
 	monitors := server.Caller(r.Context()).Monitors
-	if monitors == nil {
-		return rest.ErrUnsupported
-	}
 	leave, err := server.Admit(r.Context(), QueryRoute)
 	if err != nil {
 		return err

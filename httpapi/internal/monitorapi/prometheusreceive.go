@@ -82,9 +82,6 @@ func (a receiver) receive(route string, limit int64, success int, store func(con
 
 func (a receiver) admitBody(ctx context.Context, w http.ResponseWriter, r *http.Request, route string, limit int64, store func(context.Context, promalert.Receiver, []byte) error) error {
 	monitors := a.Caller(ctx).Monitors
-	if monitors == nil {
-		return rest.ErrUnsupported
-	}
 	to, err := monitors.PrometheusReceiver()
 	if err != nil {
 		return err

@@ -22,9 +22,6 @@ func serveRules(server rest.Server, w http.ResponseWriter, r *http.Request) erro
 	ctx, cancel := context.WithTimeout(r.Context(), rest.Timeout)
 	defer cancel()
 	caller := server.Caller(ctx)
-	if caller.Monitors == nil {
-		return rest.ErrUnsupported
-	}
 	standby, err := server.Relay(ctx, w, r)
 	if standby {
 		return err

@@ -50,7 +50,7 @@ func reportRoutes(r routes) {
 		if err != nil {
 			return report.Jobs{}, err
 		}
-		return report.JobResults(ctx, c.Site, c.Jobs, period, in.Unit)
+		return report.JobResults(ctx, c.Jobs, c.Jobs, period, in.Unit)
 	})
 }
 

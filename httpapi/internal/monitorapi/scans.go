@@ -89,7 +89,7 @@ type scanChanges struct{ rest.Server }
 
 func (h scanChanges) startScan(ctx context.Context, monitors service.Monitors, in *rest.Body[scanRequest]) (discovery.Scan, error) {
 	who := h.Actor(ctx)
-	x, err := h.Caller(ctx).Site.Repository(ctx)
+	x, err := h.Caller(ctx).Nodes.Repository(ctx)
 	if err != nil {
 		return discovery.Scan{}, err
 	}
@@ -237,9 +237,6 @@ func inParts[T any](k *resource.Declaration[T], list []T) (parts []resource.Obje
 
 // Proposal returns what a scan proposes, or nil while it runs.
 func Proposal(ctx context.Context, c rest.Caller, id uint64) (*discovery.ScanProposal, error) {
-	if c.Monitors == nil {
-		return nil, rest.ErrUnsupported
-	}
 	scan, err := getScan(ctx, c.Monitors, &scanInput{ID: id})
 	if err != nil || scan.Open() {
 		return nil, err

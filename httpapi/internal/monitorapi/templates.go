@@ -90,7 +90,7 @@ func availableTemplates(ctx context.Context, c rest.Caller) ([]templates.Availab
 }
 
 func templateUses(ctx context.Context, c rest.Caller, node futago.FacilityID) ([]templates.AppliedTemplate, error) {
-	nodes, err := c.Site.Repository(ctx)
+	nodes, err := c.Nodes.Repository(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -107,9 +107,6 @@ func templateUses(ctx context.Context, c rest.Caller, node futago.FacilityID) ([
 
 func planTemplate(ctx context.Context, c rest.Caller, in *templatePlanInput) (none templates.Plan, err error) {
 	request := templates.Request{Names: in.Names, Replace: in.Replace, Action: templates.Action(in.Action), Unset: in.Unset, Use: in.Use}
-	if request.Action == templates.Set && len(in.Unset) == 0 && !c.Monitors.RecordsUses() {
-		request.Action = ""
-	}
 	if request.Values, err = templates.ParseValues(in.Set); err != nil {
 		return none, err
 	}
@@ -133,7 +130,7 @@ func planTemplate(ctx context.Context, c rest.Caller, in *templatePlanInput) (no
 
 // templateSite returns the available templates, and what their plans build on.
 func templateSite(ctx context.Context, c rest.Caller) (site templates.Site, _ []templates.Available, err error) {
-	if site.Index, err = c.Site.Repository(ctx); err != nil {
+	if site.Index, err = c.Nodes.Repository(ctx); err != nil {
 		return site, nil, err
 	}
 	var errs [4]error
@@ -141,6 +138,6 @@ func templateSite(ctx context.Context, c rest.Caller) (site templates.Site, _ []
 	all, errs[0] = availableTemplates(ctx, c)
 	site.Monitors, errs[1] = service.All(ctx, c.Objects, monitoring.Monitors)
 	site.Dependencies, errs[2] = service.All(ctx, c.Objects, alert.Dependencies)
-	site.Agents, errs[3] = c.Site.Agents(ctx)
+	site.Agents, errs[3] = c.Agents.Agents(ctx)
 	return site, all, cmp.Or(errs[:]...)
 }

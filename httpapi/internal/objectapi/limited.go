@@ -1,10 +1,8 @@
 package objectapi
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
 
 	"github.com/futago/futago/httpapi/internal/jobapi"
@@ -12,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -152,42 +149,8 @@ func (v limited) ChangeObjects(ctx context.Context, a service.Actor, k resource.
 	return v.next.ChangeObjects(ctx, a, k, c)
 }
 
-func (v limited) SetJobUnits(ctx context.Context, a service.Actor, list []futago.JobUnit) ([]string, error) {
-	for _, u := range list {
-		if err := v.Check(ctx, func(r access.Reach) error {
-			return cmp.Or(r.CheckStored(u.ID), u.Validate(), r.CheckUnit(u), r.CheckConditions(u))
-		}); err != nil {
-			return nil, fmt.Errorf("unit %s: %w", u.ID, err)
-		}
-		if err := v.jobs.MayRedefine(ctx, u.ID, &u); err != nil {
-			return nil, fmt.Errorf("unit %s: %w", u.ID, err)
-		}
-	}
-	return v.next.SetJobUnits(ctx, a, list)
-}
-
-func (v limited) SetTriggers(ctx context.Context, a service.Actor, list []futago.Trigger) ([]string, error) {
-	for _, t := range list {
-		if err := cmp.Or(v.CheckStoredTrigger(ctx, t.Name), v.CheckTrigger(ctx, t)); err != nil {
-			return nil, fmt.Errorf("trigger %s: %w", t.Name, err)
-		}
-		if err := v.checkTriggerStarts(ctx, a, t); err != nil {
-			return nil, err
-		}
-	}
-	return v.next.SetTriggers(ctx, a, list)
-}
-
 func (v limited) References(context.Context, resource.Kind, string) ([]resource.Link, error) {
 	return nil, v.Closed("References")
-}
-
-func (v limited) SetGroups(context.Context, service.Actor, []futago.Group) ([]string, error) {
-	return nil, v.Closed("SetGroups")
-}
-
-func (v limited) AddJob(context.Context, service.Actor, batch.Addition) (batch.Added, error) {
-	return batch.Added{}, v.Closed("AddJob")
 }
 
 // Horizons has only times, which every role may know.

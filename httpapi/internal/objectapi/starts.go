@@ -10,44 +10,10 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
-	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/resource/effect"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/service"
 )
-
-// checkTriggerStarts refuses a trigger that adds or changes a start which the account could not ask for itself.
-func (v limited) checkTriggerStarts(ctx context.Context, a service.Actor, t futago.Trigger) error {
-	refusal := v.jobs.MayStart(ctx, t.Start.Unit)
-	if futago.CodeOf(refusal) != futago.CodeForbidden {
-		return refusal
-	}
-	refusal = fmt.Errorf("trigger %s: this would start a job: %w", t.Name, refusal)
-	// Only a dry run can compare sealed variables.
-	recorder := &effect.Recorder{WantsFields: true}
-	dry := resource.WithRequest(effect.WithRecorder(ctx, recorder), &resource.Request{DryRun: true, Assumed: resource.RequestOf(ctx).Assumed})
-	dry = warning.WithReceiver(dry, func(string) {}) // the write itself gives them
-	if _, err := v.next.SetTriggers(dry, a, []futago.Trigger{t}); err != nil {
-		return err
-	}
-	changesStart := func(f effect.Field) bool {
-		disables := f.Path == "disabled" && t.Disabled
-		return !disables && f.Path != "description" && f.Path != "revision"
-	}
-	for _, c := range recorder.Report.Changes {
-		if c.Effect != effect.Changed || slices.ContainsFunc(c.Fields, changesStart) {
-			return refusal
-		}
-		if slices.ContainsFunc(c.Fields, func(f effect.Field) bool { return f.Path == "disabled" }) {
-			request := resource.RequestOf(ctx)
-			request.Notes = append(request.Notes, fact.Text(inputfact.CannotEnableAgain.New(v.Role.Name, t.Name, t.Start.Unit)))
-		}
-	}
-	return nil
-}
 
 // checkRouteStarts refuses a route that adds or changes a way to a channel which the account could not fire itself.
 func (v limited) checkRouteStarts(ctx context.Context, doc json.RawMessage) error {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/failover/mirror"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -49,4 +50,12 @@ func stored[T any](ctx context.Context, v Limits, k resource.Kind, name string) 
 		err = json.Unmarshal(o.Value, &object)
 	}
 	return object, err
+}
+
+// GroupOperator is the role that an operation needs. Only an admin may give up data.
+func GroupOperator(group string, w futago.GroupWord) futago.Role {
+	if w.Verb == mirror.AcceptLoss {
+		return futago.RoleAdmin
+	}
+	return futago.GroupOperator(group)
 }

@@ -15,14 +15,14 @@ import (
 
 // Limits decides what is within a custom role. Each subject builds its limited service on it.
 type Limits struct {
-	Role    *access.Role
-	site    Site
-	objects service.Objects
+	Role *access.Role
+	// all are the services without limits.
+	all service.Services
 }
 
 // LimitsOf returns the limits of a role in a site, which it reads whole.
-func LimitsOf(role *access.Role, site Site, objects service.Objects) Limits {
-	return Limits{role, site, objects}
+func LimitsOf(role *access.Role, all service.Services) Limits {
+	return Limits{role, all}
 }
 
 // Closed is the error of a method that no custom role may call.
@@ -35,18 +35,18 @@ func (v Limits) Reads(kind string) bool { return v.Role.Grants(kind, access.Read
 
 // Object returns a stored object, whatever the role may read.
 func (v Limits) Object(ctx context.Context, k resource.Kind, name string) (resource.Object, error) {
-	return v.objects.GetObject(ctx, k, name)
+	return v.all.Objects.GetObject(ctx, k, name)
 }
 
 // Reach returns what the role covers now.
 func (v Limits) Reach(ctx context.Context) (access.Reach, error) {
-	x, err := v.site.Repository(ctx)
+	x, err := v.all.Nodes.Repository(ctx)
 	return access.Reach{
 		Role: v.Role, Index: x,
-		Unit: func(id futago.JobID) (futago.JobUnit, error) { return v.site.JobUnit(ctx, id) },
+		Unit: func(id futago.JobID) (futago.JobUnit, error) { return v.all.Jobs.JobUnit(ctx, id) },
 		MonitorOn: func(name string) (on, commandVia futago.FacilityID, _ error) {
 			var m monitoring.Monitor
-			o, err := v.objects.GetObject(ctx, monitoring.Monitors, name)
+			o, err := v.all.Objects.GetObject(ctx, monitoring.Monitors, name)
 			if err == nil {
 				err = json.Unmarshal(o.Value, &m)
 			}
@@ -79,7 +79,7 @@ func (v Limits) CheckTrigger(ctx context.Context, t futago.Trigger) error {
 
 // CheckStoredTrigger is CheckTrigger for a stored trigger, which need not exist.
 func (v Limits) CheckStoredTrigger(ctx context.Context, name string) error {
-	t, err := v.site.Trigger(ctx, name)
+	t, err := v.all.Jobs.Trigger(ctx, name)
 	if futago.CodeOf(err) == futago.CodeNotFound {
 		return nil
 	} else if err != nil {
@@ -97,7 +97,7 @@ func (v Limits) VisibleEvent(ctx context.Context, id uint64) (futago.Event, erro
 	if err != nil {
 		return futago.Event{}, err
 	}
-	e, err := v.site.Event(ctx, id)
+	e, err := v.all.Events.Event(ctx, id)
 	if err == nil && (!v.Reads("events") || !r.SeesCluster() && !slices.ContainsFunc(e.Facilities, r.Covers)) {
 		return futago.Event{}, r.Deny("access event %d", id)
 	}

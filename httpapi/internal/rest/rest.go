@@ -68,7 +68,7 @@ type Routes[S any] struct {
 // For returns the routes that receive one of the caller's services.
 func For[S any](r Router, service func(Caller) S) Routes[S] { return Routes[S]{r, service} }
 
-// ForCaller returns the routes that also work without a service.
+// ForCaller returns the routes that receive the caller with all its services.
 func ForCaller(r Router) Routes[Caller] { return For(r, func(c Caller) Caller { return c }) }
 
 // Handle adds an operation that answers with JSON.
@@ -109,23 +109,20 @@ func serve[S, I, O any](r Routes[S], op huma.Operation, need Need, f func(contex
 	}
 	Register(r.Router, mode, op, need, func(ctx context.Context, in *I) (*O, error) {
 		service := r.service(r.Caller(ctx))
-		if err := r.prepare(ctx, reflect.ValueOf(in), reflect.ValueOf(service)); err != nil {
+		if err := r.prepare(ctx, reflect.ValueOf(in)); err != nil {
 			return nil, err
 		}
 		return f(ctx, service, in)
 	})
 }
 
-// prepare verifies a strong read, and answers for a nil service.
-func (r Router) prepare(ctx context.Context, in, service reflect.Value) error {
+// prepare verifies a strong read.
+func (r Router) prepare(ctx context.Context, in reflect.Value) error {
 	consistency := in.Elem().FieldByName("Consistency")
 	if consistency.IsValid() && consistency.String() == "strong" {
 		if err := r.VerifyRead(ctx); err != nil {
 			return err
 		}
-	}
-	if !service.IsValid() {
-		return ErrUnsupported
 	}
 	return nil
 }

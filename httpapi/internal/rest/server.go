@@ -19,9 +19,6 @@ import (
 // Timeout bounds the work for one request, apart from streams.
 const Timeout = 30 * time.Second
 
-// ErrUnsupported is the reply of a server that lacks a route's service.
-var ErrUnsupported error = futago.Errorf(futago.CodeNotFound, "this server does not support the operation")
-
 // Server is what routes use of the API. Each context is that of a request.
 type Server interface {
 	// Wrap adds what all operations have in common to one and its handler.
@@ -59,7 +56,6 @@ type Server interface {
 // Caller is who makes a request, with everything that it can reach, within the limits of its role.
 type Caller struct {
 	service.Services
-	Site Site
 	Name string
 	// Role is the built-in role that the caller has on this route.
 	Role futago.Role
@@ -69,18 +65,6 @@ type Caller struct {
 	MayWrite func(resource.Info) error
 	// ChangeRepository refuses a caller who cannot change all nodes.
 	ChangeRepository func(context.Context, service.Actor, func(*node.Edit) error) ([]node.Difference, error)
-}
-
-// Site is what routes and limits read from the released Backend.
-type Site interface {
-	Repository(ctx context.Context) (*node.Index, error)
-	Agents(ctx context.Context) ([]futago.AgentStatus, error)
-	Event(ctx context.Context, id uint64) (futago.Event, error)
-	JobUnits(ctx context.Context) ([]futago.JobUnitHead, error)
-	JobUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, error)
-	Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error)
-	Session(ctx context.Context, id string) (futago.SessionDetail, error)
-	Trigger(ctx context.Context, name string) (futago.Trigger, error)
 }
 
 // WarnOfGap warns if a search begins before its history is complete.

@@ -51,7 +51,7 @@ const noteTimeout = time.Second
 // note commits what fill adds, if anything. It gives up soon, because a later request notes the same.
 func (s Accounts) note(ctx context.Context, sequence string, fill func(record.Reader, *record.Batch) error) {
 	replica, err := s.Env.Replica()
-	if err != nil || replica.Machine.Version() < clusterversion.V5 {
+	if err != nil {
 		return
 	}
 	var news record.Batch

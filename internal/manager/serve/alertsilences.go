@@ -8,22 +8,17 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/service"
 )
 
 func silenceAlerts(ctx context.Context, s Alerts, a service.Actor, req *alert.Request, targets []alert.Alert) error {
 	return SetObjects(ctx, s.Host, a, alert.Silences, func(context.Context) (list []alert.Silence, _ error) {
-		replica, err := s.Env.Replica()
-		if err != nil {
-			return nil, err
-		}
 		for _, t := range targets {
 			list = append(list, alert.Silence{
 				Name: fmt.Sprint(alert.OwnSilence, t.ID), Comment: req.Comment, Subject: &t.Subject, Until: req.At.Add(req.For.D()),
 				Selector:  alert.Selector{Priorities: t.SilencedPriorities()},
-				Temporary: replica.Machine.Version() >= clusterversion.V6,
+				Temporary: true,
 			})
 		}
 		return list, nil

@@ -11,8 +11,8 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-// Groups implements [service.Groups].
-type Groups struct{ *Host }
+// Failover implements [service.Groups].
+type Failover struct{ *Host }
 
 func (s *Host) balancer() (*balancer.Balancer, error) {
 	if l := s.Term(); l != nil {
@@ -46,17 +46,17 @@ func (s *Host) answerBalancer(ctx context.Context, params url.Values) (reply bal
 	return reply, err
 }
 
-func (s Groups) VirtualServices(ctx context.Context, pattern string) ([]lb.Service, error) {
+func (s Failover) VirtualServices(ctx context.Context, pattern string) ([]lb.Service, error) {
 	reply, err := balancerQuery.Ask(ctx, s.Host, url.Values{"service": {pattern}}, s.answerBalancer)
 	return reply.Services, err
 }
 
-func (s Groups) DiagnoseVirtualServices(ctx context.Context, pattern string) ([]lb.Finding, error) {
+func (s Failover) DiagnoseVirtualServices(ctx context.Context, pattern string) ([]lb.Finding, error) {
 	reply, err := balancerQuery.Ask(ctx, s.Host, url.Values{"service": {pattern}, "diagnose": {"true"}}, s.answerBalancer)
 	return reply.Findings, err
 }
 
-func (s Groups) OperateRealServer(ctx context.Context, a service.Actor, op lb.Operation) error {
+func (s Failover) OperateRealServer(ctx context.Context, a service.Actor, op lb.Operation) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return err
@@ -66,7 +66,7 @@ func (s Groups) OperateRealServer(ctx context.Context, a service.Actor, op lb.Op
 	})
 }
 
-func (s Groups) RealServerPlan(a futago.Agent) (lb.Plan, error) {
+func (s Failover) RealServerPlan(a futago.Agent) (lb.Plan, error) {
 	b, err := s.balancer()
 	if err != nil {
 		return lb.Plan{}, err
@@ -74,7 +74,7 @@ func (s Groups) RealServerPlan(a futago.Agent) (lb.Plan, error) {
 	return b.Plan(a)
 }
 
-func (s Groups) RealServerReport(a futago.Agent, r lb.Report) error {
+func (s Failover) RealServerReport(a futago.Agent, r lb.Report) error {
 	b, err := s.balancer()
 	if err != nil {
 		return err

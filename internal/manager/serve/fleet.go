@@ -3,27 +3,24 @@ package serve
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"crypto/sha256"
-	"time"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/internal/site/service"
 )
 
-// Agents implements [service.Agents].
-type Agents struct{ *Host }
+// Fleet implements [service.Agents].
+type Fleet struct{ *Host }
 
 const tokenSequence = "enrolment tokens"
 
-func (s Agents) AgentPackages() fleet.Files { return s.Packages }
+func (s Fleet) AgentPackages() fleet.Files { return s.Packages }
 
-func (s Agents) ClusterCA() []byte { return s.CA() }
+func (s Fleet) ClusterCA() []byte { return s.CA() }
 
-func (s Agents) EnrolmentTokens(ctx context.Context) ([]fleet.EnrolmentToken, error) {
+func (s Fleet) EnrolmentTokens(ctx context.Context) ([]fleet.EnrolmentToken, error) {
 	c, err := s.Catalog()
 	if err != nil {
 		return nil, err
@@ -33,16 +30,9 @@ func (s Agents) EnrolmentTokens(ctx context.Context) ([]fleet.EnrolmentToken, er
 
 // StoreToken returns the ID of a new token, which a request that can be repeated has chosen. Below cluster version 3 it stores nothing, because
 // the other manager would ignore a revocation.
-func (s Agents) StoreToken(ctx context.Context, t futago.AgentToken) (string, error) {
-	const maxIrrevocable = 7 * 24 * time.Hour
+func (s Fleet) StoreToken(ctx context.Context, t futago.AgentToken) (string, error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
-		return "", err
-	}
-	if replica.Machine.Version() < clusterversion.V3 && t.ExpiresAt.Sub(s.Env.Now()) <= maxIrrevocable {
-		return rand.Text(), nil
-	}
-	if err := s.RequireVersion(ctx, clusterversion.V3); err != nil {
 		return "", err
 	}
 	t.ID = cmp.Or(t.ID, fleet.NewTokenID())
@@ -56,7 +46,7 @@ func (s Agents) StoreToken(ctx context.Context, t futago.AgentToken) (string, er
 }
 
 // hasToken answers only on the leader, whose replica is up to date.
-func (s Agents) hasToken(ctx context.Context, id string) (bool, error) {
+func (s Fleet) hasToken(ctx context.Context, id string) (bool, error) {
 	replica, err := s.Env.Replica()
 	if err = cmp.Or(s.Leads(), err); err == nil {
 		err = replica.Raft.VerifyRead(ctx)
@@ -69,7 +59,7 @@ func (s Agents) hasToken(ctx context.Context, id string) (bool, error) {
 }
 
 // CheckRevocation refuses an enrolment token that was revoked.
-func (s Agents) CheckRevocation(ctx context.Context, t futago.AgentToken) error {
+func (s Fleet) CheckRevocation(ctx context.Context, t futago.AgentToken) error {
 	if !fleet.Stored(t) {
 		return nil
 	}
@@ -79,7 +69,7 @@ func (s Agents) CheckRevocation(ctx context.Context, t futago.AgentToken) error 
 	return futago.Errorf(futago.CodeUnauthorized, "token %s was revoked", t.ID).WithAction("issue another (futago token agent)")
 }
 
-func (s Agents) RevokeEnrolmentToken(ctx context.Context, a service.Actor, id string) error {
+func (s Fleet) RevokeEnrolmentToken(ctx context.Context, a service.Actor, id string) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return err

@@ -23,11 +23,11 @@ func (s *Host) answerGuests(ctx context.Context, params url.Values) (guestStatus
 	return guestStatusReply{list}, err
 }
 
-func (s Groups) GuestStatus(ctx context.Context, name string) ([]guest.Status, error) {
+func (s Failover) GuestStatus(ctx context.Context, name string) ([]guest.Status, error) {
 	reply, err := guestsQuery.Ask(ctx, s.Host, url.Values{"guest": {name}}, s.answerGuests)
 	return reply.Guests, err
 }
 
-func (s Groups) GuestReport(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error) {
+func (s Failover) GuestReport(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error) {
 	return s.ReportGuests(ctx, a, r)
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/monitoring/server/monitors"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -58,11 +57,6 @@ func (s Monitors) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]moni
 	}
 	m.On = on
 	return e.Test(ctx, &m)
-}
-
-func (s Monitors) RecordsUses() bool {
-	replica, err := s.Env.Replica()
-	return err == nil && replica.Machine.Version() >= clusterversion.V5
 }
 
 func (s Monitors) WalkSNMP(ctx context.Context, q device.WalkRequest) (device.WalkPage, error) {

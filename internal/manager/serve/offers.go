@@ -5,13 +5,11 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/service"
 )
@@ -35,22 +33,12 @@ func (s *Host) answerFound(ctx context.Context, params url.Values) (monitoring.F
 }
 
 func (s Monitors) FoundOn(ctx context.Context, node futago.FacilityID) (monitoring.Found, error) {
-	replica, err := s.Env.Replica()
-	if err != nil {
-		return monitoring.Found{}, err
-	}
-	if replica.Machine.Version() < clusterversion.V7 { // no offer could be accepted, and the leader may not know the query
-		return monitoring.Found{}, inputfact.CannotSurvey.Error(futago.CodeConflict, node)
-	}
 	return foundQuery.Ask(ctx, s.Host, url.Values{"node": {string(node)}}, s.answerFound)
 }
 
 func (s Monitors) DismissOffer(ctx context.Context, a service.Actor, d discovery.OfferDismissal) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
-		return err
-	}
-	if err := s.RequireVersion(ctx, clusterversion.V7); err != nil {
 		return err
 	}
 	survey, err := s.TemplateOwners(ctx)

@@ -20,7 +20,7 @@ func (s *Host) coordinator() (*coordinator.Coordinator, *task.Replica, error) {
 	return l.Groups, replica, err
 }
 
-func (s Groups) NodeReport(ctx context.Context, a futago.Agent, r groupdef.NodeReport) (futago.GroupOrders, error) {
+func (s Failover) NodeReport(ctx context.Context, a futago.Agent, r groupdef.NodeReport) (futago.GroupOrders, error) {
 	c, replica, err := s.coordinator()
 	if err != nil {
 		return futago.GroupOrders{}, err
@@ -28,7 +28,7 @@ func (s Groups) NodeReport(ctx context.Context, a futago.Agent, r groupdef.NodeR
 	return c.ReportNode(ctx, replica, a, r)
 }
 
-func (s Groups) NodeEvent(ctx context.Context, a futago.Agent, e groupdef.NodeEvent) error {
+func (s Failover) NodeEvent(ctx context.Context, a futago.Agent, e groupdef.NodeEvent) error {
 	c, replica, err := s.coordinator()
 	if err != nil {
 		return err
@@ -36,7 +36,7 @@ func (s Groups) NodeEvent(ctx context.Context, a futago.Agent, e groupdef.NodeEv
 	return c.RecordEvent(ctx, replica, a, e)
 }
 
-func (s Groups) NodeGuests(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error) {
+func (s Failover) NodeGuests(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error) {
 	c, _, err := s.coordinator()
 	if err != nil {
 		return guest.Reply{}, err

@@ -13,7 +13,7 @@ import (
 )
 
 // serving returns the leader's tasks if an agent serves a node, or with formerly if it did.
-func (s Agents) serving(a futago.Agent, node futago.FacilityID, formerly bool) (*term.Term, error) {
+func (s Fleet) serving(a futago.Agent, node futago.FacilityID, formerly bool) (*term.Term, error) {
 	term := s.Term()
 	if term == nil {
 		return nil, s.notLeading()
@@ -28,7 +28,7 @@ func (s Agents) serving(a futago.Agent, node futago.FacilityID, formerly bool) (
 	return nil, futago.Errorf(futago.CodeForbidden, "agent %s does not serve node %.64q", a.Name, node).WithAction("see futago agents for what it serves")
 }
 
-func (s Agents) ClaimFiles(ctx context.Context, a futago.Agent, c consumed.Claim) (consumed.Record, error) {
+func (s Fleet) ClaimFiles(ctx context.Context, a futago.Agent, c consumed.Claim) (consumed.Record, error) {
 	if err := (&consumed.Report{Journal: c.Journal}).Check(); err != nil {
 		return consumed.Record{}, err
 	}
@@ -39,7 +39,7 @@ func (s Agents) ClaimFiles(ctx context.Context, a futago.Agent, c consumed.Claim
 	return term.Triggers.ClaimFiles(ctx, c)
 }
 
-func (s Agents) ReportFiles(ctx context.Context, a futago.Agent, r consumed.Report) (consumed.Holder, error) {
+func (s Fleet) ReportFiles(ctx context.Context, a futago.Agent, r consumed.Report) (consumed.Holder, error) {
 	if err := r.Check(); err != nil {
 		return consumed.Holder{}, err
 	}
@@ -54,7 +54,7 @@ func (s Agents) ReportFiles(ctx context.Context, a futago.Agent, r consumed.Repo
 	return term.Triggers.ReportFiles(ctx, a.Name, r)
 }
 
-func (s Agents) TakeAccount(ctx context.Context, a futago.Agent, account evidence.Account) error {
+func (s Fleet) TakeAccount(ctx context.Context, a futago.Agent, account evidence.Account) error {
 	if err := account.Check(); err != nil {
 		return err
 	}
@@ -69,7 +69,7 @@ func (s Agents) TakeAccount(ctx context.Context, a futago.Agent, account evidenc
 	return err
 }
 
-func (s Agents) ClaimLog(ctx context.Context, a futago.Agent, c monitoring.LogClaim) (monitoring.LogProgress, error) {
+func (s Fleet) ClaimLog(ctx context.Context, a futago.Agent, c monitoring.LogClaim) (monitoring.LogProgress, error) {
 	term, err := s.serving(a, c.Node, false)
 	if err != nil {
 		return monitoring.LogProgress{}, err
@@ -77,7 +77,7 @@ func (s Agents) ClaimLog(ctx context.Context, a futago.Agent, c monitoring.LogCl
 	return term.Monitors.ClaimLog(ctx, a, c)
 }
 
-func (s Agents) AttachedRuns(ctx context.Context) ([]string, error) {
+func (s Fleet) AttachedRuns(ctx context.Context) ([]string, error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return nil, err

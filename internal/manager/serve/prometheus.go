@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/promalert"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/internal/task"
 )
@@ -31,8 +30,6 @@ func (s Monitors) PrometheusReceiver() (promalert.Receiver, error) {
 		return nil, err
 	case l == nil:
 		return nil, s.notLeading()
-	case replica.Machine.Version() < clusterversion.V3:
-		return nil, futago.Errorf(futago.CodeUnavailable, "remote write and Alertmanager's API need cluster version 3").WithAction("finish the upgrade; see futago status")
 	}
 	return prometheusReceiver{l, env, replica.Machine.Index()}, nil
 }

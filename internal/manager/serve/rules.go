@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/alert/server/rules"
 	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/event/volume"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/service"
 )
@@ -38,12 +37,6 @@ func (s Alerts) UploadMIBs(ctx context.Context, a service.Actor, files []mib.Fil
 	}
 	change := resource.Change{DryRun: dryRun, Set: make([]json.RawMessage, len(modules))}
 	for i, m := range modules {
-		if replica.Machine.Version() < clusterversion.V7 {
-			m.DropFormats()
-		}
-		if replica.Machine.Version() < clusterversion.V8 {
-			m.DropAccess()
-		}
 		if change.Set[i], err = json.Marshal(m); err != nil {
 			return nil, err
 		}

@@ -8,12 +8,12 @@ import (
 )
 
 // RunLog returns the packed log of a run that has ended, or why there is none.
-func (s Agents) RunLog(ctx context.Context, run *futago.Run) (io.ReadCloser, *futago.Fact) {
+func (s Fleet) RunLog(ctx context.Context, run *futago.Run) (io.ReadCloser, *futago.Fact) {
 	return s.Logs().Open(ctx, run)
 }
 
 // PutRunLog stores the log of a run that has ended. Only the agent that was granted the run may send it.
-func (s Agents) PutRunLog(ctx context.Context, a futago.Agent, name string, size int64, packed io.Reader) error {
+func (s Fleet) PutRunLog(ctx context.Context, a futago.Agent, name string, size int64, packed io.Reader) error {
 	if s.Term() == nil { // it may not know of the run yet
 		return s.notLeading()
 	}

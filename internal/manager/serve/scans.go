@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/futago/futago/internal/monitoring/discovery"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/task"
@@ -18,9 +17,6 @@ func (s Monitors) ScanRecords() (record.Reader, error) {
 // WriteScans stores the scans that users start and stop. The leader's task finds them there.
 func (s Monitors) WriteScans(ctx context.Context, a service.Actor, fill func(record.Reader, *record.Batch) error) error {
 	r, err := s.ScanRecords()
-	if err == nil {
-		err = s.RequireVersion(ctx, clusterversion.V3)
-	}
 	if err != nil {
 		return err
 	}

@@ -73,8 +73,8 @@ type Services struct {
 	Objects  Objects
 	Alerts   Alerts
 	Monitors Monitors
-	Groups   Groups
-	Agents   Agents
+	Groups   Failover
+	Agents   Fleet
 	Accounts Accounts
 }
 
@@ -85,8 +85,8 @@ func New(h *Host) *Services {
 		Objects:  Objects{h},
 		Alerts:   Alerts{h, rules.WatchNames()},
 		Monitors: Monitors{h},
-		Groups:   Groups{h},
-		Agents:   Agents{h},
+		Groups:   Failover{h},
+		Agents:   Fleet{h},
 		Accounts: Accounts{h},
 	}
 }

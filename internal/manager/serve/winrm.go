@@ -22,7 +22,7 @@ var winrmCalls = make(chan struct{}, 8)
 
 // CallWinRM performs an operator's call. A change is logged first, so that a repeated request
 // cannot make it twice.
-func (s Agents) CallWinRM(ctx context.Context, a service.Actor, call winrm.Call) (r winrm.CallResult, _ error) {
+func (s Fleet) CallWinRM(ctx context.Context, a service.Actor, call winrm.Call) (r winrm.CallResult, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, winrmTimeout)
 	defer cancel()
 	select {
@@ -64,7 +64,7 @@ func (s Agents) CallWinRM(ctx context.Context, a service.Actor, call winrm.Call)
 	return client.Do(ctx, call)
 }
 
-func (s Agents) claimCall(ctx context.Context, a service.Actor, call winrm.Call) error {
+func (s Fleet) claimCall(ctx context.Context, a service.Actor, call winrm.Call) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return err

@@ -36,7 +36,7 @@ type UnitRow struct {
 	longest time.Duration
 }
 
-// JobSource is the API's backend, or a role's view of it.
+// JobSource is the service of jobs, within the limits of the reader's role.
 type JobSource interface {
 	JobUnits(ctx context.Context) ([]futago.JobUnitHead, error)
 	Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error)

@@ -1,5 +1,9 @@
-// Package service declares a manager's services, one for each subject. The REST API and the console
-// call them, and internal/manager/serve implements them.
+// Package service declares a manager's services, one for each feature. The REST API and the console
+// call them.
+//
+// Methods are safe for concurrent use. Reads answer from this manager's database, which may be a moment
+// behind on a standby. A change returns once it is applied. It fails with CodeUnavailable if nothing
+// was changed, with CodeUnknown if the outcome is not known, and with CodeNotLeader on a standby.
 package service
 
 import (
@@ -8,6 +12,9 @@ import (
 	"io"
 	"net/http"
 	"time"
+
+	"crypto/x509"
+	"net/netip"
 
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/access/sso"
@@ -22,6 +29,7 @@ import (
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/processlog"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/metric/timeseries"
@@ -30,7 +38,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/promalert"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/keyring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -42,17 +50,20 @@ import (
 	"github.com/futago/futago/raftfsm/command"
 )
 
-// Services are what a manager offers beyond the released httpapi.Backend.
-// All are nil with another program's Backend.
+// Services are all that a manager offers. None is nil.
 type Services struct {
-	Objects  Objects
-	Alerts   Alerts
-	Monitors Monitors
-	Jobs     Jobs
-	Groups   Groups
-	Agents   Agents
-	Cluster  Cluster
-	Accounts Accounts
+	Accounts  Accounts
+	Agents    Agents
+	Alerts    Alerts
+	Calendars Calendars
+	Cluster   Cluster
+	Events    Events
+	Groups    Groups
+	Jobs      Jobs
+	Monitors  Monitors
+	Nodes     Nodes
+	Objects   Objects
+	Runs      Runs
 }
 
 // Actor is who asks for a change.
@@ -64,6 +75,8 @@ type Actor struct {
 	// Local marks the operator at this host's socket, who has no credentials for the other manager.
 	// A standby therefore forwards the change, and does not name the leader.
 	Local bool
+	// Admin says that the built-in role admin asks.
+	Admin bool
 }
 
 // OrderedRuns is the result of an order.
@@ -87,22 +100,10 @@ type Objects interface {
 	References(ctx context.Context, k resource.Kind, name string) ([]resource.Link, error)
 	// Horizons says from when the retention policy has left each history complete.
 	Horizons(ctx context.Context) (retention.Horizons, error)
-
-	// These set several objects, all or none, and return warnings.
-	SetJobUnits(ctx context.Context, a Actor, list []futago.JobUnit) ([]string, error)
-	SetTriggers(ctx context.Context, a Actor, list []futago.Trigger) ([]string, error)
-	SetGroups(ctx context.Context, a Actor, list []futago.Group) ([]string, error)
-	// AddJob creates a unit and its trigger, both or neither.
-	AddJob(ctx context.Context, a Actor, add batch.Addition) (batch.Added, error)
-}
-
-// Lister is the part of [Objects] that lists.
-type Lister interface {
-	ListObjects(ctx context.Context, k resource.Kind, r record.Range) ([]resource.Object, error)
 }
 
 // All decodes the objects of a kind.
-func All[T any](ctx context.Context, from Lister, k *resource.Declaration[T]) ([]T, error) {
+func All[T any](ctx context.Context, from Objects, k *resource.Declaration[T]) ([]T, error) {
 	objects, err := from.ListObjects(ctx, k, record.Range{})
 	if err != nil {
 		return nil, err
@@ -124,10 +125,10 @@ type Search struct {
 }
 
 // Gap says whether a search begins before its history is complete, or why that is not known.
-// It is nil for a list of the newest entries, and for a nil service.
+// It is nil for a list of the newest entries.
 func Gap(ctx context.Context, objects Objects, history retention.Name, s Search) *futago.Fact {
 	newest := s.From.IsZero() && s.To.IsZero() && !s.Empty
-	if objects == nil || newest {
+	if newest {
 		return nil
 	}
 	horizons, err := objects.Horizons(ctx)
@@ -165,8 +166,6 @@ type Monitors interface {
 	MonitorStatus(ctx context.Context, q monitoring.Query) (monitoring.Page, error)
 	TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monitoring.Status, error)
 	WalkSNMP(ctx context.Context, q device.WalkRequest) (device.WalkPage, error)
-	// RecordsUses reports whether every manager knows the uses of a monitor.
-	RecordsUses() bool
 	// UseTemplate applies, pauses, resumes or drops a template, in one log entry.
 	UseTemplate(ctx context.Context, a Actor, in templates.TemplateIntent) (templates.TemplateOutcome, error)
 	// UpdateTemplate has a template's monitors follow its newest version, in one log entry.
@@ -194,8 +193,36 @@ type Monitors interface {
 	MonitorReport(ctx context.Context, a futago.Agent, r monitoring.Report) error
 }
 
-// Jobs serves business days, planned runs and the records of work.
+// Jobs serves job units, queues, triggers, job sessions and the records of work.
 type Jobs interface {
+	// JobUnits are in the order of their ids.
+	JobUnits(ctx context.Context) ([]futago.JobUnitHead, error)
+	JobUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, error)
+	// SetJobUnits sets units, all or none, and returns warnings. A unit with a revision fails with
+	// CodeConflict if the stored one has changed since.
+	SetJobUnits(ctx context.Context, a Actor, list []futago.JobUnit) ([]string, error)
+	// AddJob creates a unit and its trigger, both or neither.
+	AddJob(ctx context.Context, a Actor, add batch.Addition) (batch.Added, error)
+	DeleteJobUnit(ctx context.Context, a Actor, id futago.JobID) error
+	// PlanJobs tells what a session that starts at a time would do.
+	PlanJobs(ctx context.Context, s futago.JobStart, at time.Time) ([]futago.JobStep, error)
+	// JobQueues are in the order of their names.
+	JobQueues(ctx context.Context) ([]futago.JobQueue, error)
+	PutJobQueue(ctx context.Context, a Actor, q futago.JobQueue) error
+	DeleteJobQueue(ctx context.Context, a Actor, name string) error
+	Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error)
+	Session(ctx context.Context, id string) (futago.SessionDetail, error)
+	// OperateSession returns the session that continues.
+	OperateSession(ctx context.Context, a Actor, op futago.JobOperation) (string, error)
+	// Triggers are in the order of their names.
+	Triggers(ctx context.Context) ([]futago.TriggerStatus, error)
+	Trigger(ctx context.Context, name string) (futago.Trigger, error)
+	// SetTriggers is SetJobUnits for triggers.
+	SetTriggers(ctx context.Context, a Actor, list []futago.Trigger) ([]string, error)
+	DeleteTrigger(ctx context.Context, a Actor, name string) error
+	// PlanTriggers returns what all schedules have due from one time until before another.
+	PlanTriggers(ctx context.Context, from, until time.Time, limit batch.PlanLimit) (futago.TriggerPlan, error)
+
 	StartDays(ctx context.Context, a Actor, req batch.BusinessDays) (batch.StartedDays, error)
 	ChangePlannedRun(ctx context.Context, a Actor, trigger string, op batch.PlanOperation) (futago.PlannedStart, error)
 	// SessionUnit returns the definition that a job session started with.
@@ -216,8 +243,20 @@ type Jobs interface {
 	LastExpired(ctx context.Context, unit futago.JobID) (futago.SessionHead, error)
 }
 
-// Groups serves the load balancer and guest probes.
+// Groups serves failover groups, the load balancer and guest probes.
 type Groups interface {
+	// Groups are in the order of their names, the managers' own before all.
+	Groups(ctx context.Context) ([]futago.GroupStatus, error)
+	Group(ctx context.Context, name string) (futago.Group, error)
+	// SetGroups sets groups, all or none. Revisions are as in [Jobs.SetJobUnits].
+	SetGroups(ctx context.Context, a Actor, list []futago.Group) error
+	DeleteGroup(ctx context.Context, a Actor, name string) error
+	// OperateGroup returns once the word is taken, and not when it has been followed.
+	OperateGroup(ctx context.Context, a Actor, name string, w futago.GroupWord) error
+	// GroupHosts are both managers' hosts, and then the nodes of pairs.
+	GroupHosts(ctx context.Context) ([]futago.GroupHostState, error)
+	OperateGroupHost(ctx context.Context, a Actor, h futago.MemberID, w futago.GroupHostWord) error
+
 	VirtualServices(ctx context.Context, pattern string) ([]lb.Service, error)
 	DiagnoseVirtualServices(ctx context.Context, pattern string) ([]lb.Finding, error)
 	OperateRealServer(ctx context.Context, a Actor, op lb.Operation) error
@@ -234,8 +273,36 @@ type Groups interface {
 	NodeGuests(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error)
 }
 
-// Agents serves the installation of agents, and nodes without one.
+// Agents serves agents, their installation, and nodes without one.
 type Agents interface {
+	// Agents tells of all enrolled agents, on a standby too: it asks the leader.
+	Agents(ctx context.Context) ([]futago.AgentStatus, error)
+	// RemoveAgent shuts an agent out at once.
+	RemoveAgent(ctx context.Context, a Actor, id string) error
+	// IssueAgentToken makes a token that is good at both managers; on a standby too. Its
+	// ID is filled in, unless the request can be repeated.
+	IssueAgentToken(ctx context.Context, t futago.AgentToken) (string, error)
+	// EnrolAgent makes an agent of whoever has a token; RenewAgent gives one a new
+	// certificate.
+	EnrolAgent(ctx context.Context, e futago.Enrolment) (futago.Enrolled, error)
+	RenewAgent(ctx context.Context, a futago.Agent, e futago.Enrolment) (futago.Enrolled, error)
+	// Agent returns whose certificate was shown; CodeUnauthorized when it is no agent's, or
+	// not any more.
+	Agent(ctx context.Context, chain []*x509.Certificate) (futago.Agent, error)
+	// PollAgent holds the poll of an agent, which connects from an address, up to p.Hold. It
+	// does not block, and calls answer once, on any goroutine. left may be called when the agent leaves before that:
+	// silent if its host does not answer any more. Then answer is called at most once, in vain.
+	PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, answer func(futago.AgentOrders, error)) (left func(silent bool))
+	StartAgentRun(ctx context.Context, a futago.Agent, s futago.RunStart) (futago.RunGrant, error)
+	EndAgentRun(ctx context.Context, a futago.Agent, r futago.RunResult) error
+	// AgentOutput takes parts of the output of runs that somebody follows.
+	AgentOutput(ctx context.Context, a futago.Agent, parts []futago.OutputPart) error
+	// PutAgentFile takes a part of the files that a run of the agent sends, size bytes of
+	// whole, and returns when it cannot get lost. AgentFile opens one for a run that receives.
+	// Errors are CodeForbidden when the agent does not do that now, and CodeStorageFull.
+	PutAgentFile(ctx context.Context, a futago.Agent, run, part string, size, whole int64, data io.Reader) error
+	AgentFile(ctx context.Context, a futago.Agent, run, part string) (data io.ReadCloser, size int64, err error)
+
 	AgentPackages() fleet.Files
 	ClusterCA() []byte
 	EnrolmentTokens(ctx context.Context) ([]fleet.EnrolmentToken, error)
@@ -258,6 +325,55 @@ type Agents interface {
 
 // Cluster serves the managers themselves.
 type Cluster interface {
+	// Status asks all members, within a bound of about a second.
+	Status(ctx context.Context) (futago.ClusterStatus, error)
+	// Member is this manager; Leader is who leads and where its API is, ""
+	// when nobody is known.
+	Member() futago.MemberID
+	Leader() (member futago.MemberID, api string)
+	// Ready returns nil when this manager serves its role (leader past its
+	// barrier, or a standby that follows one), else why it does not.
+	Ready(ctx context.Context) error
+	VerifyRead(ctx context.Context) error
+	// IssueJoinToken makes a one-time token for a member that joins through
+	// this manager.
+	IssueJoinToken(ctx context.Context, m futago.MemberID, ttl time.Duration) (string, error)
+	// SwitchLeader hands leadership to the other manager.
+	SwitchLeader(ctx context.Context, a Actor) error
+	// Drill strikes the leader, a moment later, so that the other manager takes over.
+	// Force does it without full redundancy, too.
+	Drill(ctx context.Context, a Actor, kind futago.DrillKind, force bool) (futago.Drill, error)
+	// MoveRegister has both managers use another register for the third vote, or make
+	// the record of the present one anew when register is "".
+	MoveRegister(ctx context.Context, a Actor, register, password string) error
+	// Switches returns who took over, the newest first: at most limit, of terms
+	// below before unless that is 0.
+	Switches(ctx context.Context, before uint64, limit int) ([]futago.Switch, error)
+	Switch(ctx context.Context, term uint64) (futago.Switch, error)
+	// WhatIf asks all members as Status does.
+	WhatIf(ctx context.Context) (futago.Forecast, error)
+	// PutMaintenance begins or changes a manager's maintenance; By is filled in.
+	// It returns once the other manager leads, or after some seconds. Force skips
+	// the question whether the service goes on without that manager.
+	PutMaintenance(ctx context.Context, a Actor, m futago.Maintenance, force bool) (futago.Maintenance, error)
+	EndMaintenance(ctx context.Context, a Actor, m futago.MemberID) error
+	// Backup writes a backup (package backup) of this manager's database to the
+	// writer that begin returns for a file of that name. The writer fails once
+	// the context that begin gets has ended. The cluster's keys are in it when
+	// there is a passphrase to seal them. After an error, what was written is no
+	// backup.
+	Backup(ctx context.Context, passphrase string, begin func(ctx context.Context, name string) io.Writer) error
+	// Diary is what all hosts' processes logged since a time. Diag writes the
+	// archive for those who help, as Backup writes its file; there is no secret in it.
+	Diary(ctx context.Context, since time.Time) (processlog.Report, error)
+	Diag(ctx context.Context, since time.Time, begin func(ctx context.Context, name string) io.Writer) error
+	// Milestone is what was noted down for an entry of the log; CodeNotFound when
+	// nothing was.
+	Milestone(ctx context.Context, entry uint64) (futago.Milestone, error)
+	// Replays tells how far other histories were brought in; Replay takes one step.
+	Replays(ctx context.Context) ([]futago.Replay, error)
+	Replay(ctx context.Context, a Actor, b futago.ReplayBatch) error
+
 	Fencing() fence.Service
 	ConfirmClock(ctx context.Context, a Actor, of futago.MemberID) (time.Time, error)
 	EndSafeMode(ctx context.Context, a Actor) ([]string, error)
@@ -267,9 +383,6 @@ type Cluster interface {
 
 	// ForwardChange relays a request to the leader. It writes nothing if it fails.
 	ForwardChange(ctx context.Context, w http.ResponseWriter, r *http.Request, local bool) error
-	// Applied reports whether a proposal has taken effect within the last day.
-	Applied(ctx context.Context, id command.ID) bool
-	ClusterVersion() clusterversion.Version
 	// AwaitFounding waits until this manager has the state that the cluster began with, or fails with CodeUnavailable.
 	AwaitFounding(ctx context.Context) error
 	// CutOff reports whether the accounts that this manager knows may be out of date.
@@ -278,8 +391,20 @@ type Cluster interface {
 	Endpoint(ctx context.Context) *access.Endpoint
 }
 
-// Accounts serves sign-ins and the audit trail.
+// Accounts serves users, tokens, sign-ins and the audit trail.
 type Accounts interface {
+	Users(ctx context.Context) ([]futago.User, error)
+	User(ctx context.Context, name string) (futago.User, error)
+	// PutUser creates a user (create) or replaces one.
+	PutUser(ctx context.Context, a Actor, u futago.User, create bool) error
+	DeleteUser(ctx context.Context, a Actor, name string) error
+	Tokens(ctx context.Context) ([]futago.Token, error)
+	// FindTokens returns up to limit tokens that match, from memory.
+	FindTokens(limit int, matches func(*futago.Token) bool) ([]futago.Token, error)
+	Token(ctx context.Context, id string) (futago.Token, error)
+	PutToken(ctx context.Context, a Actor, t futago.Token) error
+	DeleteToken(ctx context.Context, a Actor, id string) error
+
 	Audit(e access.Entry)
 	AuditTrail(ctx context.Context, q access.Query) (access.Page, error)
 	// Directory returns the directory of a name, or nil, and the user's name there, which may be empty.
@@ -290,4 +415,59 @@ type Accounts interface {
 	// NoteToken records that a request had a token with an end date.
 	NoteToken(ctx context.Context, t futago.Token)
 	SingleSignOn() (sso.Service, error)
+}
+
+// Events serves events and the settings of their intake.
+type Events interface {
+	Events(ctx context.Context, q futago.EventQuery) (futago.EventPage, error)
+	Event(ctx context.Context, id uint64) (futago.Event, error)
+	// Subscribe returns a channel that receives a value after commits that made
+	// or changed events; values are merged when the receiver is slow. It is
+	// closed when ctx ends.
+	Subscribe(ctx context.Context) <-chan struct{}
+	IntakeSettings(ctx context.Context) (futago.IntakeSettings, error)
+	// PutIntakeSettings replaces the settings; Revision is that of the settings
+	// which the caller read, and CodeConflict says that they changed since.
+	// Masked secrets keep their present value; plain ones are sealed.
+	PutIntakeSettings(ctx context.Context, a Actor, s futago.IntakeSettings) (futago.IntakeSettings, error)
+}
+
+// Nodes serves nodes, scopes and the rules that register hosts.
+type Nodes interface {
+	// Repository returns the present nodes and scopes; secrets are sealed in it.
+	Repository(ctx context.Context) (*node.Index, error)
+	// ChangeRepository lets edit make a change, and returns what it did. Where others
+	// change the repository meanwhile, edit is called again with what is there then, so
+	// that it must do the same each time. Plain secrets are sealed.
+	ChangeRepository(ctx context.Context, a Actor, edit func(*node.Edit) error) ([]node.Difference, error)
+	Registration(ctx context.Context) (futago.Registration, error)
+	// PutRegistration replaces the rules; the revision is as with PutIntakeSettings.
+	PutRegistration(ctx context.Context, a Actor, r futago.Registration) (futago.Registration, error)
+}
+
+// Calendars serves the days and operating hours of calendars. [Objects] changes them.
+type Calendars interface {
+	// Calendars are in the order of their names.
+	Calendars(ctx context.Context) ([]futago.CalendarState, error)
+	// CalendarMonth returns the days of the month that a day is in.
+	CalendarMonth(ctx context.Context, name string, of futago.Date) ([]futago.CalendarDay, error)
+}
+
+// Runs serves commands on nodes.
+type Runs interface {
+	// OrderRuns has one run made on each node that the targets name: a target is a node or a
+	// scope.
+	OrderRuns(ctx context.Context, a Actor, b futago.RunBatch, targets []futago.FacilityID) (OrderedRuns, error)
+	Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage, error)
+	Run(ctx context.Context, name string) (futago.Run, error)
+	// FollowRun tells take what becomes of a run, from a place in its output on, and returns
+	// nil after its final state. Each stream comes in order, and nothing twice. It fails with
+	// the error of take, and with CodeUnavailable or CodeNotLeader when another manager leads.
+	FollowRun(ctx context.Context, name string, from futago.OutputPlace, take func(futago.RunNews) error) error
+	// StopRuns stops the run of that name, or all of the batch. Force does not wait for
+	// their agents.
+	StopRuns(ctx context.Context, a Actor, name string, force bool) error
+	// RunChanges counts the commits that changed runs or sessions of jobs: after a value of
+	// [Events.Subscribe] it says whether those are worth another look.
+	RunChanges() uint64
 }

@@ -15,7 +15,7 @@ const applyPause = 100 * time.Millisecond
 
 // checkBindingEdit keeps an operator from editing a binding approval away.
 func (s Service) checkBindingEdit(ctx context.Context, a service.Actor, id futago.JobID) error {
-	if access.IsAdmin(ctx) {
+	if a.Admin {
 		return nil
 	}
 	u, err := s.sealedUnit(ctx, id)

@@ -275,7 +275,7 @@ func (s Service) DeleteTrigger(ctx context.Context, a service.Actor, name string
 // maxPlan bounds a part of a plan.
 const maxPlan = 1000
 
-func (s Service) PlanTriggers(ctx context.Context, from, until time.Time) (p futago.TriggerPlan, err error) {
+func (s Service) PlanTriggers(ctx context.Context, from, until time.Time, limit batch.PlanLimit) (p futago.TriggerPlan, err error) {
 	w, err := s.surroundings(ctx)
 	if err != nil {
 		return p, err
@@ -292,7 +292,7 @@ func (s Service) PlanTriggers(ctx context.Context, from, until time.Time) (p fut
 	if err != nil {
 		return p, err
 	}
-	limit, limited := batch.PlanLimitOf(ctx)
+	limited := limit.Each > 0
 	all = slices.DeleteFunc(all, func(t futago.Trigger) bool { return limited && !slices.Contains(limit.Triggers, t.Name) })
 	for _, t := range all {
 		x, problem := w.arm(t)

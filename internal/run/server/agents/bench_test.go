@@ -36,6 +36,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/memlimit"
 	"github.com/futago/futago/internal/run/server/agents"
+	"github.com/futago/futago/internal/site/service/servicetest"
 )
 
 // held is how many agents the benchmark has: what a manager must bear.
@@ -62,7 +63,7 @@ func BenchmarkHeld(b *testing.B) {
 		Count:    func() int { return held }, Managers: func() []string { return nil },
 	})
 	m.list.Begin()
-	api, err := httpapi.New(httpapi.Options{Backend: m, Gatherer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler)})
+	api, err := httpapi.New(httpapi.Options{Services: servicetest.Of(m), Gatherer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -140,9 +141,9 @@ func use(b *testing.B) (memory int64, cpu time.Duration) {
 
 // manager is one that has nothing but agents.
 type manager struct {
-	httpapi.Backend // what else there is, nobody asks for
-	list            *agents.List
-	came            chan string // who has polled
+	servicetest.Empty // what else there is, nobody asks for
+	list              *agents.List
+	came              chan string // who has polled
 }
 
 // next returns who polls next.

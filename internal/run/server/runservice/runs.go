@@ -129,3 +129,12 @@ func (s Service) Run(ctx context.Context, name string) (futago.Run, error) {
 	maskRun(&run)
 	return run, nil
 }
+
+// RunChanges counts the commits that changed runs or job sessions.
+func (s Service) RunChanges() uint64 {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return 0
+	}
+	return replica.Store.RunChanges()
+}

@@ -68,16 +68,3 @@ func (r *jobRow) Remark() string {
 	}
 	return r.Detail
 }
-
-// released has the methods of the API's Backend that the console's own lacks. Each is nil if
-// another program's Backend does not have it.
-type released struct {
-	triggers   triggerReader
-	forecaster forecaster
-}
-
-func releasedOf(b Backend) (r released) {
-	r.triggers, _ = b.(triggerReader)
-	r.forecaster, _ = b.(forecaster)
-	return r
-}

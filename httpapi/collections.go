@@ -3,9 +3,7 @@ package httpapi
 import (
 	"context"
 	"errors"
-	"net/http"
 	"reflect"
-	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -19,9 +17,8 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-// released has the kinds of the first release. They differ from the others in what was released:
-// the methods of [Backend] that reach them, their operation IDs, and the types of their replies.
-var released = map[resource.Kind]collection{
+// ownCollections has the kinds that their own services change, or that have their own operation IDs or replies.
+var ownCollections = map[resource.Kind]collection{
 	kinds.Nodes: nodeCollection(), kinds.Scopes: scopeCollection(),
 	kinds.Users: userCollection(), kinds.Tokens: tokenCollection(),
 	kinds.JobQueues: queueCollection(), kinds.JobUnits: unitCollection(), kinds.Triggers: triggerCollection(),
@@ -29,20 +26,14 @@ var released = map[resource.Kind]collection{
 	kinds.IntakeSettings: intakeCollection(), kinds.Registration: registrationCollection(),
 }
 
-// earlierCLI reports whether a request comes from the client of 0.5.0 or before, which has Go's standard
-// User-Agent and always chooses about forwarding.
-func earlierCLI(r *http.Request) bool {
-	return strings.HasPrefix(r.UserAgent(), "Go-http-client/") && r.Header.Get(forwardHeader) != ""
-}
-
 // anyKey is the key of kinds that answer 404, not 422, for a name that none can have.
 func anyKey() *huma.Schema {
 	return &huma.Schema{Type: huma.TypeString, MaxLength: new(maxNameLength)}
 }
 
-func defineMany[T any](id string, set func(service.Objects, context.Context, service.Actor, []T) ([]string, error)) setter {
+func defineMany[T any](id string, set func(service.Jobs, context.Context, service.Actor, []T) ([]string, error)) setter {
 	return setWith(setter{id: id, maxBytes: maxUnitBytes}, func(ctx context.Context, w write, list []T) (PutUnit, error) {
-		warnings, err := set(w.to.objects(), ctx, service.Actor(w.who), list)
+		warnings, err := set(w.to.Jobs, ctx, w.who, list)
 		return PutUnit{orEmpty(warnings)}, err
 	})
 }
@@ -56,7 +47,7 @@ func nodeCollection() collection {
 			option: &huma.Param{Name: "scope", Schema: anyKey(), Description: "Only the nodes of this scope and of the scopes below it, or this node."},
 		},
 		get: getter{"", reflect.TypeFor[NodeView](), getNode},
-		snapshot: func(ctx context.Context, b view, id string) (resource.Object, error) {
+		snapshot: func(ctx context.Context, b service.Services, id string) (resource.Object, error) {
 			return maskedSnapshot(findNode(ctx, b, id))
 		},
 		put: setWith(setter{}, func(ctx context.Context, w write, n NodeView) (Imported, error) {
@@ -74,7 +65,7 @@ func nodeCollection() collection {
 func putNodes(ctx context.Context, w write, nodes []NodeView) (Imported, error) {
 	out, err := w.edit(ctx, w.who, func(e *node.Edit) error {
 		if resource.RequestOf(ctx).CreatesScopes {
-			x, err := w.o.Backend.Repository(ctx)
+			x, err := w.o.Services.Nodes.Repository(ctx)
 			if err != nil {
 				return err
 			}
@@ -117,8 +108,8 @@ func userCollection() collection {
 		readers: rest.Only(futago.RoleAdmin), writers: rest.Only(futago.RoleAdmin),
 		key:  anyKey(),
 		list: listWith("Without passwords.", listUsers, func(u *UserView) string { return u.Name }),
-		get: getWith("Without the password.", func(ctx context.Context, b Backend, name string) (UserView, error) {
-			u, err := b.User(ctx, name)
+		get: getWith("Without the password.", func(ctx context.Context, b service.Services, name string) (UserView, error) {
+			u, err := b.Accounts.User(ctx, name)
 			return viewOf(u), err
 		}),
 		snapshot: userSnapshot,
@@ -136,8 +127,8 @@ func tokenCollection() collection {
 		readers: rest.Only(futago.RoleAdmin), writers: rest.Only(futago.RoleAdmin),
 		key:  anyKey(),
 		list: listWith("Without their secrets.", listTokens, func(t *TokenView) string { return t.ID }),
-		get: getWith("Without its secret.", func(ctx context.Context, b Backend, id string) (TokenView, error) {
-			t, err := b.Token(ctx, id)
+		get: getWith("Without its secret.", func(ctx context.Context, b service.Services, id string) (TokenView, error) {
+			t, err := b.Accounts.Token(ctx, id)
 			return viewOfToken(t), err
 		}),
 		create: createWith("The token is shown once.", createMissingToken, &huma.Param{
@@ -145,7 +136,7 @@ func tokenCollection() collection {
 			Description: "If a valid token has this name, create none, and return its ID without a secret and with the status 200.",
 		}),
 		remove: remover{doc: "It is refused from then on, and its live streams end within seconds.", write: func(ctx context.Context, w write) error {
-			return w.to.DeleteToken(ctx, w.who, w.name)
+			return w.to.Accounts.DeleteToken(ctx, w.who, w.name)
 		}},
 	}
 }
@@ -154,12 +145,14 @@ func queueCollection() collection {
 	return collection{
 		readers: rest.Reads("job-queues"), writers: rest.Writes("job-queues"),
 		noun: "job-queue",
-		list: listWith("A queue limits how many of its jobs run concurrently.", listMethod(Backend.JobQueues), func(q *futago.JobQueue) string { return q.Name }),
-		get:  getWith("", findQueue),
+		list: listWith("A queue limits how many of its jobs run concurrently.", func(ctx context.Context, b service.Services) ([]futago.JobQueue, error) {
+			return b.Jobs.JobQueues(ctx)
+		}, func(q *futago.JobQueue) string { return q.Name }),
+		get: getWith("", findQueue),
 		put: setWith(setter{doc: "Running jobs continue."}, func(ctx context.Context, w write, q QueuePlaces) (nothing, error) {
-			return nothing{}, w.to.PutJobQueue(ctx, w.who, futago.JobQueue{Name: w.name, Places: q.Places})
+			return nothing{}, w.to.Jobs.PutJobQueue(ctx, w.who, futago.JobQueue{Name: w.name, Places: q.Places})
 		}),
-		remove: remover{doc: "Rejected while a unit uses it.", write: func(ctx context.Context, w write) error { return w.to.DeleteJobQueue(ctx, w.who, w.name) }},
+		remove: remover{doc: "Rejected while a unit uses it.", write: func(ctx context.Context, w write) error { return w.to.Jobs.DeleteJobQueue(ctx, w.who, w.name) }},
 	}
 }
 
@@ -169,18 +162,20 @@ func unitCollection() collection {
 	return collection{
 		readers: rest.Reads("jobs"), writers: rest.Writes("jobs"),
 		noun: "jobs", key: jobSchema{}.Schema(nil),
-		list: listWith("Without their jobs.", listMethod(Backend.JobUnits), func(u *futago.JobUnitHead) string { return string(u.ID) }),
-		get: getWith("", func(ctx context.Context, b Backend, id string) (futago.JobUnit, error) {
-			return b.JobUnit(ctx, futago.JobID(id))
+		list: listWith("Without their jobs.", func(ctx context.Context, b service.Services) ([]futago.JobUnitHead, error) {
+			return b.Jobs.JobUnits(ctx)
+		}, func(u *futago.JobUnitHead) string { return string(u.ID) }),
+		get: getWith("", func(ctx context.Context, b service.Services, id string) (futago.JobUnit, error) {
+			return b.Jobs.JobUnit(ctx, futago.JobID(id))
 		}),
 		put: setWith(setter{doc: "Running sessions keep the previous definition." + revisionDoc, maxBytes: maxUnitBytes},
 			func(ctx context.Context, w write, u futago.JobUnit) (PutUnit, error) {
-				doubts, err := w.to.PutJobUnit(ctx, w.who, u)
+				doubts, err := w.to.Jobs.SetJobUnits(ctx, w.who, []futago.JobUnit{u})
 				return PutUnit{orEmpty(doubts)}, err
 			}),
-		putMany: defineMany("set-units", service.Objects.SetJobUnits),
+		putMany: defineMany("set-units", service.Jobs.SetJobUnits),
 		remove: remover{doc: "Its sessions continue, and stay in the history.", write: func(ctx context.Context, w write) error {
-			return w.to.DeleteJobUnit(ctx, w.who, futago.JobID(w.name))
+			return w.to.Jobs.DeleteJobUnit(ctx, w.who, futago.JobID(w.name))
 		}},
 	}
 }
@@ -189,14 +184,19 @@ func triggerCollection() collection {
 	return collection{
 		readers: rest.Reads("triggers"), writers: rest.Writes("triggers"),
 		list: listWith("Each with when it is due next, the last session that it started, and what prevents it from starting any.",
-			listMethod(Backend.Triggers), func(t *futago.TriggerStatus) string { return t.Name }),
-		get: getWith("", func(ctx context.Context, b Backend, name string) (futago.Trigger, error) { return b.Trigger(ctx, name) }),
+			func(ctx context.Context, b service.Services) ([]futago.TriggerStatus, error) {
+				return b.Jobs.Triggers(ctx)
+			}, func(t *futago.TriggerStatus) string { return t.Name }),
+		get: getWith("", func(ctx context.Context, b service.Services, name string) (futago.Trigger, error) {
+			return b.Jobs.Trigger(ctx, name)
+		}),
 		put: setWith(setter{doc: "It has one of schedule, event and file. The unit, the calendar and the nodes that it names must exist." + revisionDoc},
 			func(ctx context.Context, w write, t futago.Trigger) (nothing, error) {
-				return nothing{}, w.to.PutTrigger(ctx, w.who, t)
+				_, err := w.to.Jobs.SetTriggers(ctx, w.who, []futago.Trigger{t})
+				return nothing{}, err
 			}),
-		putMany: defineMany("", service.Objects.SetTriggers),
-		remove:  remover{doc: "Sessions that it has started continue.", write: func(ctx context.Context, w write) error { return w.to.DeleteTrigger(ctx, w.who, w.name) }},
+		putMany: defineMany("", service.Jobs.SetTriggers),
+		remove:  remover{doc: "Sessions that it has started continue.", write: func(ctx context.Context, w write) error { return w.to.Jobs.DeleteTrigger(ctx, w.who, w.name) }},
 	}
 }
 
@@ -206,43 +206,51 @@ func groupCollection() collection {
 	return collection{
 		readers: rest.Reads("groups"), writers: rest.Only(futago.RoleAdmin),
 		list: listWith("Each with its state, its status on each host, and its problems. The first one, "+futago.ManagersGroup+", is built in: "+
-			"the managers' service with its floating addresses, which runs with the leader.", listMethod(Backend.Groups), func(g *futago.GroupStatus) string { return g.Name }),
-		get: getWith("", func(ctx context.Context, b Backend, name string) (futago.Group, error) { return b.Group(ctx, name) }),
-		put: setWith(setter{doc: putDoc}, func(ctx context.Context, w write, g futago.Group) (nothing, error) {
-			return nothing{}, w.to.PutGroup(ctx, w.who, g)
+			"the managers' service with its floating addresses, which runs with the leader.", func(ctx context.Context, b service.Services) ([]futago.GroupStatus, error) {
+			return b.Groups.Groups(ctx)
+		}, func(g *futago.GroupStatus) string { return g.Name }),
+		get: getWith("", func(ctx context.Context, b service.Services, name string) (futago.Group, error) {
+			return b.Groups.Group(ctx, name)
 		}),
-		putMany: defineMany("", service.Objects.SetGroups),
-		remove:  remover{doc: "It must be stopped first.", write: func(ctx context.Context, w write) error { return w.to.DeleteGroup(ctx, w.who, w.name) }},
+		put: setWith(setter{doc: putDoc}, func(ctx context.Context, w write, g futago.Group) (nothing, error) {
+			return nothing{}, w.to.Groups.SetGroups(ctx, w.who, []futago.Group{g})
+		}),
+		putMany: setWith(setter{maxBytes: maxUnitBytes}, func(ctx context.Context, w write, list []futago.Group) (PutUnit, error) {
+			return PutUnit{[]string{}}, w.to.Groups.SetGroups(ctx, w.who, list)
+		}),
+		remove: remover{doc: "It must be stopped first.", write: func(ctx context.Context, w write) error { return w.to.Groups.DeleteGroup(ctx, w.who, w.name) }},
 	}
 }
 
 func calendarCollection() collection {
 	c := declared(kinds.Calendars)
-	c.list = listWith("Each with whether it is in its operating hours, and when that changes.", listMethod(Backend.Calendars), func(c *futago.CalendarState) string { return c.Name })
+	c.list = listWith("Each with whether it is in its operating hours, and when that changes.", func(ctx context.Context, b service.Services) ([]futago.CalendarState, error) {
+		return b.Calendars.Calendars(ctx)
+	}, func(c *futago.CalendarState) string { return c.Name })
 	return c
 }
 
 const settingsDoc = "Send the revision that you read: if it is not the current one, the response is 409. Each change advances it."
 
 func intakeCollection() collection {
-	read := func(ctx context.Context, b Backend, role futago.Role) (futago.IntakeSettings, error) {
-		s, err := b.IntakeSettings(ctx)
+	read := func(ctx context.Context, b service.Services, role futago.Role) (futago.IntakeSettings, error) {
+		s, err := b.Events.IntakeSettings(ctx)
 		return community.Settings(role, masked(s)), err
 	}
 	return collection{
 		readers: rest.Reads("settings"), writers: rest.Writes("settings"),
 		noun: "intake-settings",
-		get: getWith("", func(ctx context.Context, b Backend, _ string) (futago.IntakeSettings, error) {
+		get: getWith("", func(ctx context.Context, b service.Services, _ string) (futago.IntakeSettings, error) {
 			return read(ctx, b, callerOf(ctx).role)
 		}),
-		snapshot: func(ctx context.Context, b view, _ string) (resource.Object, error) {
+		snapshot: func(ctx context.Context, b service.Services, _ string) (resource.Object, error) {
 			return snapshot(read(ctx, b, futago.RoleViewer))
 		},
 		put: setWith(setter{doc: settingsDoc}, func(ctx context.Context, w write, want futago.IntakeSettings) (futago.IntakeSettings, error) {
 			if err := w.checkSecrets(ctx, want); err != nil {
 				return want, err
 			}
-			s, err := w.to.PutIntakeSettings(ctx, w.who, want)
+			s, err := w.to.Events.PutIntakeSettings(ctx, w.who, want)
 			if futago.CodeOf(err) == futago.CodeConflict && !errors.Is(err, resource.ErrPrecondition) {
 				return s, futago.Errorf(futago.CodeConflict, "the settings have changed since revision %d", want.Revision).
 					WithAction("read them again (GET %s), make your change there, and send that", settingsPath).Wrap(err)
@@ -256,13 +264,13 @@ func registrationCollection() collection {
 	return collection{
 		readers: rest.Reads("settings"), writers: rest.Writes("settings"),
 		noun: "registration",
-		get: getWith("These rules create nodes for agent hosts that match no node.", func(ctx context.Context, b Backend, _ string) (futago.Registration, error) {
-			r, err := b.Registration(ctx)
+		get: getWith("These rules create nodes for agent hosts that match no node.", func(ctx context.Context, b service.Services, _ string) (futago.Registration, error) {
+			r, err := b.Nodes.Registration(ctx)
 			r.Rules = orEmpty(r.Rules)
 			return r, err
 		}),
 		put: setWith(setter{doc: settingsDoc}, func(ctx context.Context, w write, r futago.Registration) (futago.Registration, error) {
-			return w.to.PutRegistration(ctx, w.who, r)
+			return w.to.Nodes.PutRegistration(ctx, w.who, r)
 		}),
 	}
 }
