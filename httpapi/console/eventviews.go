@@ -11,7 +11,6 @@ import (
 
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/event/community"
-	"github.com/futago/futago/internal/event/outline"
 	"github.com/futago/futago/internal/event/trapview"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
@@ -140,7 +139,8 @@ func (c *console) histogramPart(w http.ResponseWriter, r *http.Request, _ Caller
 	f, h, now := formOf(r.URL.Query()), histogram{}, c.localNow(r)
 	if q, err := f.query(now); err == nil {
 		var events []futago.Event
-		all, _ := c.eachEvent(outline.Suffices(ctx), q, histogramEvents, func(e futago.Event) error { // after an error, it shows what was read
+		q.Outline = true
+		all, _ := c.eachEvent(ctx, q, histogramEvents, func(e futago.Event) error { // after an error, it shows what was read
 			events = append(events, futago.Event{At: e.At.Truncate(time.Second).In(now.Location()), Trap: futago.Trap{Severity: e.Trap.Severity}})
 			return nil
 		})

@@ -112,6 +112,8 @@ type EventQuery struct {
 	Ascending bool
 	// Limit is the size of the page, 1 to MaxPage; 0 means 100.
 	Limit int
+	// Outline says that the caller needs only the ID, second and severity of each event.
+	Outline bool
 }
 
 // EventPage is one page of events.

@@ -77,7 +77,7 @@ func (s *site) fillHistory(dir string, events uint64) {
 		}
 		tx, err := db.Begin(ctx)
 		s.must(err)
-		s.must(errors.Join(tx.PutState(clusterversion.StateName, clusterversion.Encode(clusterversion.V3)), tx.InsertEvents(rows)))
+		s.must(errors.Join(tx.PutState(clusterversion.StateName, clusterversion.Encode(clusterversion.Floor)), tx.InsertEvents(rows)))
 		s.must(tx.Commit(store.Applied{NextEvent: id + 1, Horizon: id + 1}))
 		for more := true; more; {
 			more, err = db.History().Pack(ctx, id, math.MaxInt64)

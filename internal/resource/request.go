@@ -9,8 +9,7 @@ import (
 )
 
 // Request is how a client asked for a change, and collects what the change has to report.
-// It travels in the context, because the methods of httpapi.Backend are released and cannot
-// take further arguments.
+// It travels in the context.
 type Request struct {
 	DryRun, Force bool
 	// Declarative says that the client is a tool that declares the state of each object. A node's removal
@@ -20,8 +19,6 @@ type Request struct {
 	CreatesScopes bool
 	// Merged says that the client sent a patch.
 	Merged bool
-	// ListsAllUses says that the client removes a node's values from a monitor by leaving them out.
-	ListsAllUses bool
 	// Limited says that the client has a limited role.
 	Limited bool
 	// Assumed are targets that count as existing.

@@ -12,7 +12,6 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/futago/futago/internal/event/outline"
 	"github.com/futago/futago/internal/event/trapblock"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
@@ -104,8 +103,8 @@ type point struct {
 
 // outlinesOf follows all pages of a query, and counts the events that were read in full.
 func outlinesOf(ctx context.Context, t rapid.TB, x *Index, q futago.EventQuery) (list []point, read int) {
-	for q.Ascending, q.Limit = false, 700; ; {
-		p, err := x.Events(outline.Suffices(ctx), q)
+	for q.Ascending, q.Limit, q.Outline = false, 700, true; ; {
+		p, err := x.Events(ctx, q)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -6,7 +6,6 @@ import (
 	"sync"
 
 	"github.com/futago/futago/internal/event/mib"
-	"github.com/futago/futago/internal/event/outline"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/store/internal/litedb"
@@ -38,7 +37,7 @@ func (x *Index) Events(ctx context.Context, q futago.EventQuery) (futago.EventPa
 	budget, cancel := context.WithTimeout(ctx, x.o.Budget)
 	defer cancel()
 	second := sync.OnceValues(func() (*store.Filter, error) { return x.filter(ctx, q, names) })
-	p, err := x.search(ctx, budget, f, gs, choicesOf(f.Text, names), second)
+	p, err := x.search(ctx, budget, f, gs, choicesOf(f.Text, names), q.Outline, second)
 	if err != nil && x.indexFault(err) {
 		x.markDamaged(err)
 		return x.o.Store.Page(ctx, f)
@@ -80,14 +79,14 @@ type walk struct {
 	secondFilter func() (*store.Filter, error)
 }
 
-func (x *Index) search(ctx, budget context.Context, f *store.Filter, gs []group, words []choice, second func() (*store.Filter, error)) (store.Page, error) {
+func (x *Index) search(ctx, budget context.Context, f *store.Filter, gs []group, words []choice, outline bool, second func() (*store.Filter, error)) (store.Page, error) {
 	newest, err := x.o.Store.NewestEvent(ctx)
 	if err != nil {
 		return store.Page{}, err
 	}
 	w := &walk{x: x, f: f, groups: gs, words: words, lo: max(f.Lo, x.oldest.Load()<<segShift), hi: min(f.Hi, newest), page: store.Page{Complete: true}}
 	w.secondFilter = second
-	w.outlines = outline.Requested(ctx) && decided(f)
+	w.outlines = outline && decided(f)
 	x.files.RLock()
 	defer x.files.RUnlock()
 	if x.db == nil {

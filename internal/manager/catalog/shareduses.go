@@ -35,7 +35,7 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 	w.Warnings = append(w.Warnings, templates.Adopt(s.all, s.Site, list)...)
 	survey := templates.NewSurvey(s.all, s.Site)
 	request := resource.RequestOf(ctx)
-	whole := c.IfMatch != "" || request.Merged || request.ListsAllUses
+	whole := c.IfMatch != "" || request.Merged
 	c.Set = slices.Clone(c.Set)
 	for i := range list {
 		w.Warnings = append(w.Warnings, survey.Revise(&list[i], whole)...)
