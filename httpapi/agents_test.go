@@ -10,6 +10,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/json"
+	"encoding/pem"
 	"fmt"
 	"io"
 	"math/big"
@@ -24,6 +25,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/cluster/enrol"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/service"
 )
@@ -45,8 +47,16 @@ func (f *fake) RemoveAgent(ctx context.Context, a service.Actor, id string) erro
 }
 
 func (f *fake) IssueAgentToken(_ context.Context, t futago.AgentToken) (string, error) {
-	b, err := json.Marshal(t)
-	return string(b), err
+	t.ID = "" // it is random
+	grant, err := json.Marshal(t)
+	if err != nil {
+		return "", err
+	}
+	return enrol.Token{Managers: []string{"host-a:7700"}, Pin: "pin", Grant: string(grant)}.Encode()
+}
+
+func (f *fake) ClusterCA() []byte {
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: []byte("ca")})
 }
 
 func (f *fake) EnrolAgent(_ context.Context, e futago.Enrolment) (futago.Enrolled, error) {
@@ -174,7 +184,11 @@ func TestAgentToken(t *testing.T) {
 		t.Helper()
 		a := post(body)
 		wantStatus(t, a, http.StatusCreated)
-		if err := json.Unmarshal([]byte(decode[httpapi.JoinToken](t, a).Token), &token); err != nil {
+		parsed, err := enrol.Parse(decode[httpapi.JoinToken](t, a).Token)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := json.Unmarshal([]byte(parsed.Grant), &token); err != nil {
 			t.Fatal(err)
 		}
 		return token

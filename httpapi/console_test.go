@@ -60,7 +60,7 @@ func TestLivePage(t *testing.T) {
 	unparsed := trap(futago.KindSNMPTrap, "3082…")
 	unparsed.Trap.Parsed, unparsed.Trap.Problem = false, "no BER"
 	s.fake.add(e, only, unparsed)
-	got := s.page(t, "/")
+	got := s.page(t, "/events")
 	wantContains(t, got,
 		`<a href="/cluster">Cluster</a>`,
 		"link down", `href="/events/1"`, `>err</span>`, "192.0.2.7", "<bdi>sw1</bdi>", "1\u202f234",
@@ -220,29 +220,29 @@ func TestSearchAndPages(t *testing.T) {
 	s := newServer(t)
 	events, _ := many(1, 120)
 	s.fake.add(events...)
-	got := s.page(t, "/?kind=syslog&text=link+down")
+	got := s.page(t, "/events?kind=syslog&text=link+down")
 	wantContains(t, got, `<option selected>syslog</option>`, `value="link down"`, `href="/?before=71&amp;kind=syslog&amp;text=link&#43;down"`, ">Clear</a>")
 	if s.fake.lastQuery.Text != "link down" || s.fake.lastQuery.Limit != 50 {
 		t.Errorf("query %+v", s.fake.lastQuery)
 	}
-	got = s.page(t, "/?before=71")
+	got = s.page(t, "/events?before=71")
 	wantContains(t, got, "message 70<", "message 21<", `href="/?before=21"`, `<a href="/events">Newest</a>`, "not live: an older page")
 	if strings.Contains(got, `id="live-mark"`) {
 		t.Error("an older page is live")
 	}
-	wantContains(t, s.page(t, "/?from=15m&severity=err&source=192.0.2.0/24&host=sw1&facility=WEB"), `value="15m"`, `value="WEB"`)
+	wantContains(t, s.page(t, "/events?from=15m&severity=err&source=192.0.2.0/24&host=sw1&facility=WEB"), `value="15m"`, `value="WEB"`)
 	q := s.fake.lastQuery
 	if !q.From.Equal(at.Add(-15*time.Minute)) || q.Source.String() != "192.0.2.0/24" || q.Host != "sw1" || q.Facilities[0] != "WEB" || *q.MaxSeverity != futago.SeverityError {
 		t.Errorf("query %+v", q)
 	}
-	wantContains(t, s.page(t, "/?source=here"), "is not a valid address</bdi>; write it like")
-	wantContains(t, s.page(t, "/?to=whenever"), "is not a valid time</bdi>; write it like")
+	wantContains(t, s.page(t, "/events?source=here"), "is not a valid address</bdi>; write it like")
+	wantContains(t, s.page(t, "/events?to=whenever"), "is not a valid time</bdi>; write it like")
 	s.fake.events = nil
-	wantContains(t, s.page(t, "/?text=x"), "No events match.")
-	wantContains(t, s.page(t, "/"), "No events.")
+	wantContains(t, s.page(t, "/events?text=x"), "No events match.")
+	wantContains(t, s.page(t, "/events"), "No events.")
 	// The page shows the state of the cluster even when there are no events.
 	s.fake.readErr = futago.Errorf(futago.CodeUnavailable, "this member is starting").WithAction("try again in a moment")
-	wantContains(t, s.page(t, "/"), "this member is starting</bdi>; try again in a moment", `id="cluster-line"`)
+	wantContains(t, s.page(t, "/events"), "this member is starting</bdi>; try again in a moment", `id="cluster-line"`)
 }
 
 func TestSigningIn(t *testing.T) {

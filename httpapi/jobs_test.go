@@ -142,7 +142,7 @@ func (f *fake) StartDays(ctx context.Context, a service.Actor, req batch.Busines
 	if f.jobs.startErr != nil {
 		return out, f.jobs.startErr
 	}
-	out.Days = []batch.StartedDay{{Session: "s1"}}
+	out.ID, out.Days = "s1", []batch.StartedDay{{Session: "s1"}}
 	return out, f.propose(ctx, a, func() error { f.jobs.started = append(f.jobs.started, req.JobStart); return nil })
 }
 

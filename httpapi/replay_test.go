@@ -74,7 +74,7 @@ func TestReplayedEvent(t *testing.T) {
 	old, known := trap(futago.KindSyslog, "old"), trap(futago.KindSyslog, "known")
 	old.Reason, old.Replayed, known.Replayed = futago.ReasonReplayed, at, at
 	s.fake.add(old, known)
-	if page := s.page(t, "/"); strings.Count(page, ">replayed</span>") != 1 {
+	if page := s.page(t, "/events"); strings.Count(page, ">replayed</span>") != 1 {
 		t.Errorf("the live page: %s", page)
 	}
 	wantContains(t, s.page(t, "/events/1"), "The event was imported from another history on <time")

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -41,6 +42,9 @@ func (f *fake) ChangeRepository(ctx context.Context, a service.Actor, edit func(
 			return err
 		}
 		d = x.Differences(c)
+		if resource.RequestOf(ctx).DryRun {
+			return nil
+		}
 		r := &f.nodes
 		for _, id := range c.Remove {
 			if x.Nodes(id) == nil {

@@ -39,6 +39,7 @@ func (s *server) do(t *testing.T, q request) answer {
 	if q.body != "" {
 		r.Header.Set("Content-Type", "application/json")
 	}
+	r.Header.Set("Futago-Forward", "false") // a fake has no other manager
 	maps.Copy(r.Header, q.header)
 	switch {
 	case q.token != "":

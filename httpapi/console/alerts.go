@@ -15,8 +15,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-var errNoAlerts error = futago.Errorf(futago.CodeNotFound, "this server has no alerts")
-
 type alertsBody struct {
 	Table *table[*alertRow]
 	Query alert.Query

@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"net/http"
@@ -166,9 +165,6 @@ func (c *console) nodesPage(w http.ResponseWriter, r *http.Request, who Caller) 
 func (c *console) nodeRows(r *http.Request, x *node.Index, b *nodesBody) (rows []*nodeRow, _ error) {
 	summary, connected := c.summary.start(r.Context()), c.agents.start(r.Context())
 	open, noAlerts := c.allOpenAlerts(r)
-	if errors.Is(noAlerts, errNoAlerts) {
-		noAlerts = nil
-	}
 	agents, noAgents := connected()
 	results, noResults := summary()
 	usage, alerts, worst := make(map[futago.FacilityID]*monitoring.NodeSummary, len(results.Nodes)), map[string]int{}, map[futago.FacilityID]alert.Priority{}

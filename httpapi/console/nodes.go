@@ -2,7 +2,6 @@ package console
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -167,7 +166,7 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 	}
 	if part == "" || part == "health" || headsSite {
 		open, err := c.openAlertsOf(r, id)
-		if err != nil && part != "" && !errors.Is(err, errNoAlerts) {
+		if err != nil && part != "" {
 			return err
 		}
 		b.Status, b.Alerts = open.status[id], open.where(func(a *alertRow) bool { return a.Node == string(id) })

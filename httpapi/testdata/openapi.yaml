@@ -14534,7 +14534,7 @@ paths:
       description: The packages are those that this manager serves below /agent/v1/install. Requires the role operator.
       operationId: get-agent-setup
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -14638,7 +14638,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -14684,7 +14684,7 @@ paths:
       description: All enrolled agents, with their nodes and problems. The leader tracks their connections; a standby asks the leader. Requires the role viewer.
       operationId: list-agents
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -14759,7 +14759,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -14805,7 +14805,7 @@ paths:
       description: Open alerts, worst first, with the status of each scope. Requires the role viewer.
       operationId: list-alerts
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -14926,7 +14926,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -14980,7 +14980,7 @@ paths:
       description: Its history lists who was notified and when, or what withheld the notification. Requires the role viewer.
       operationId: get-alert
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -15036,7 +15036,7 @@ paths:
       description: These runs end with the leader's SSH session. Requires the role admin.
       operationId: list-attached-runs
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -15086,7 +15086,7 @@ paths:
       description: Changes, sign-ins and refused requests, newest first. Requires the role admin.
       operationId: list-audit
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -15192,7 +15192,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-available-templates
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -15243,7 +15243,7 @@ paths:
       description: "A gzip-compressed tar archive of a consistent snapshot of this manager's database; intake continues meanwhile. It is complete only if it ends with SHA256SUMS (futago backup --verify). If the backup is aborted, the connection is closed, or, for clients that send TE: trailers, the trailer Futago-Problem gives the reason. Requires the role admin."
       operationId: backup
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -15301,7 +15301,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-backup-schedules
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -15386,7 +15386,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -15506,7 +15506,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -15586,7 +15586,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -15673,7 +15673,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -15798,7 +15798,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -15896,7 +15896,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -15954,7 +15954,7 @@ paths:
       description: Each with whether it is in its operating hours, and when that changes. Requires the role viewer.
       operationId: list-calendars
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -16040,7 +16040,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -16161,7 +16161,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -16242,7 +16242,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -16330,7 +16330,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -16456,7 +16456,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -16548,7 +16548,7 @@ paths:
       description: Operating hours, business days and holidays for each day of the month. Requires the role viewer.
       operationId: list-calendar-days
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -16621,7 +16621,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-certificates
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -16706,7 +16706,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -16826,7 +16826,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -16906,7 +16906,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -16993,7 +16993,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -17118,7 +17118,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -17216,7 +17216,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -17275,7 +17275,7 @@ paths:
           name: situation
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -17361,7 +17361,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -17482,7 +17482,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -17568,7 +17568,7 @@ paths:
           name: situation
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -17656,7 +17656,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -17782,7 +17782,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -17881,7 +17881,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -17936,7 +17936,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -17993,7 +17993,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-credentials
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -18079,7 +18079,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -18200,7 +18200,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -18281,7 +18281,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -18369,7 +18369,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -18495,7 +18495,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -18587,7 +18587,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-dashboards
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -18673,7 +18673,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -18794,7 +18794,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -18875,7 +18875,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -18963,7 +18963,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -19089,7 +19089,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -19181,7 +19181,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-dependencies
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -19267,7 +19267,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -19388,7 +19388,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -19469,7 +19469,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -19557,7 +19557,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -19683,7 +19683,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -19775,7 +19775,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-destinations
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -19860,7 +19860,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -19980,7 +19980,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -20060,7 +20060,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -20147,7 +20147,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -20272,7 +20272,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -20445,7 +20445,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-directories
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -20530,7 +20530,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -20650,7 +20650,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -20730,7 +20730,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -20817,7 +20817,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -20942,7 +20942,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -21089,7 +21089,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-discoveries
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -21174,7 +21174,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -21294,7 +21294,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -21374,7 +21374,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -21461,7 +21461,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -21586,7 +21586,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -21677,7 +21677,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-displays
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -21762,7 +21762,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -21882,7 +21882,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -21962,7 +21962,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -22049,7 +22049,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -22174,7 +22174,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -22265,7 +22265,7 @@ paths:
       description: It is valid until the display is removed. Requires the role operator.
       operationId: get-display-link
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -22328,7 +22328,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -22385,7 +22385,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-endpoints
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -22470,7 +22470,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -22590,7 +22590,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -22670,7 +22670,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -22757,7 +22757,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -22882,7 +22882,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -22973,7 +22973,7 @@ paths:
       description: Events that do not exist are left out. Requires the role viewer.
       operationId: list-event-notes
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -23044,7 +23044,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -23098,7 +23098,7 @@ paths:
       description: Requires the role viewer.
       operationId: list-event-senders
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -23156,7 +23156,7 @@ paths:
       description: "One page. When next is set, it is the cursor of the next page: before it, or after it when the order is asc. When complete is false the search timed out, and next continues from there. Requires the role viewer."
       operationId: list-events
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -23503,7 +23503,7 @@ paths:
       description: The complete event, with its receipts and the raw bytes (base64). Requires the role viewer.
       operationId: get-event
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -23588,7 +23588,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-fence-devices
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -23673,7 +23673,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -23793,7 +23793,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -23873,7 +23873,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -23960,7 +23960,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -24085,7 +24085,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -24183,7 +24183,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -24243,7 +24243,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -24300,7 +24300,7 @@ paths:
       description: Both managers' hosts and the nodes of pairs, with whether they are barred. Requires the role viewer.
       operationId: list-group-hosts
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -24375,7 +24375,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -24439,7 +24439,7 @@ paths:
       description: "Each with its state, its status on each host, and its problems. The first one, managers, is built in: the managers' service with its floating addresses, which runs with the leader. Requires the role viewer."
       operationId: list-groups
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -24520,7 +24520,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -24636,7 +24636,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -24716,7 +24716,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -24804,7 +24804,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -24931,7 +24931,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -25031,7 +25031,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -25093,7 +25093,7 @@ paths:
       description: The leader keeps it in memory; a standby asks it. Requires the role viewer.
       operationId: list-guest-status
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -25170,7 +25170,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-guests
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -25255,7 +25255,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -25375,7 +25375,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -25455,7 +25455,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -25542,7 +25542,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -25667,7 +25667,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -25765,7 +25765,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -25848,7 +25848,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -25954,7 +25954,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -26017,7 +26017,7 @@ paths:
       description: A queue limits how many of its jobs run concurrently. Requires the role viewer.
       operationId: list-job-queues
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -26117,7 +26117,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -26198,7 +26198,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -26286,7 +26286,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -26414,7 +26414,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -26513,7 +26513,7 @@ paths:
           name: situation
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -26594,7 +26594,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -26712,7 +26712,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -26799,7 +26799,7 @@ paths:
           name: situation
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -26888,7 +26888,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -27015,7 +27015,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -27107,7 +27107,7 @@ paths:
       description: A simulation in which every run succeeds instantly and every approval is given immediately. Requires the role viewer.
       operationId: plan-jobs
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -27276,7 +27276,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -27324,7 +27324,7 @@ paths:
       description: It is safe to stop the host once evacuation.empty is true. 404 means that the host is not in maintenance. Requires the role viewer.
       operationId: get-maintenance
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -27386,7 +27386,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -27460,7 +27460,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -27541,7 +27541,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-mibs
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -27627,7 +27627,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -27748,7 +27748,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -27829,7 +27829,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -27917,7 +27917,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -28043,7 +28043,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -28135,7 +28135,7 @@ paths:
       description: The running hash is stored for configuration changes, reports and every few thousand entries. Two histories with the same hash are identical up to that entry. Requires the role viewer.
       operationId: get-milestone
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -28190,7 +28190,7 @@ paths:
       description: The leader keeps them in memory; a standby asks it. Requires the role viewer.
       operationId: list-monitor-status
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -28277,7 +28277,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -28344,7 +28344,7 @@ paths:
           name: situation
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -28425,7 +28425,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -28539,7 +28539,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -28660,7 +28660,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -28746,7 +28746,7 @@ paths:
           name: situation
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -28834,7 +28834,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -28960,7 +28960,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -29059,7 +29059,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -29136,7 +29136,7 @@ paths:
           name: situation
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -29217,7 +29217,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -29344,7 +29344,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -29428,7 +29428,7 @@ paths:
           name: situation
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -29514,7 +29514,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -29643,7 +29643,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -29747,7 +29747,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -29805,7 +29805,7 @@ paths:
       description: The node's agent is asked now. For a scope, such as ALL, only the open offers of its nodes are listed. To accept an offer, POST its template, use and values to /api/v1/template-uses. Requires the role viewer.
       operationId: list-offers
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -29863,7 +29863,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-oidc-providers
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -29948,7 +29948,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -30068,7 +30068,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -30148,7 +30148,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -30235,7 +30235,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -30360,7 +30360,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -30451,7 +30451,7 @@ paths:
       description: The oldest first. Requires the role admin.
       operationId: list-oidc-sessions
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -30527,7 +30527,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -30623,7 +30623,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-pairs
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -30708,7 +30708,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -30828,7 +30828,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -30908,7 +30908,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -30995,7 +30995,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -31120,7 +31120,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -31218,7 +31218,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -31271,7 +31271,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-profiles
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -31357,7 +31357,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -31478,7 +31478,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -31559,7 +31559,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -31647,7 +31647,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -31773,7 +31773,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -31872,7 +31872,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -31929,7 +31929,7 @@ paths:
       description: The references to one object, or without one all references whose target does not exist. Requires the role viewer.
       operationId: list-references
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -31989,7 +31989,7 @@ paths:
       description: How far futago replay has imported each one, and what it added. Requires the role viewer.
       operationId: list-replays
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -32062,7 +32062,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -32115,7 +32115,7 @@ paths:
       description: Time is up, down, in maintenance or without data. A node is down while any of its monitors fails. Requires the role viewer.
       operationId: report-availability
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -32227,7 +32227,7 @@ paths:
       description: Time is up, down, in maintenance or without data. A node is down while any of its monitors fails. Requires the role viewer.
       operationId: report-availability-csv
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -32343,7 +32343,7 @@ paths:
       description: It counts the sessions that started in the period. Requires the role viewer.
       operationId: report-jobs
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -32434,7 +32434,7 @@ paths:
       description: It counts the sessions that started in the period. Requires the role viewer.
       operationId: report-jobs-csv
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -32529,7 +32529,7 @@ paths:
       description: All nodes and scopes as JSON or YAML, or the nodes as a table. Secrets are shown as ********. Requires the role viewer.
       operationId: get-repository
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -32618,7 +32618,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -32727,7 +32727,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -32817,7 +32817,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -32908,7 +32908,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-retention-policies
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -32993,7 +32993,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -33113,7 +33113,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -33193,7 +33193,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -33280,7 +33280,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -33405,7 +33405,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -33496,7 +33496,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-roles
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -33581,7 +33581,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -33701,7 +33701,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -33781,7 +33781,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -33868,7 +33868,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -33993,7 +33993,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -34084,7 +34084,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-routes
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -34170,7 +34170,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -34291,7 +34291,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -34372,7 +34372,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -34460,7 +34460,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -34586,7 +34586,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -34678,7 +34678,7 @@ paths:
       description: Requires the role viewer.
       operationId: list-rule-discards
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -34736,7 +34736,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -34794,7 +34794,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-rules
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -34880,7 +34880,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -35001,7 +35001,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -35082,7 +35082,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -35170,7 +35170,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -35296,7 +35296,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -35388,7 +35388,7 @@ paths:
       description: The newest first, without scripts and output. When next is set, it is the cursor of the next page. Requires the role viewer.
       operationId: list-runs
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -35494,7 +35494,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -35556,7 +35556,7 @@ paths:
       description: The stored tail of each stream is base64-encoded, because it may contain any bytes. Requires the role viewer.
       operationId: get-run
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -35611,7 +35611,7 @@ paths:
       description: "Both streams in the order in which they were read: up to 16 MiB, and beyond that the start and the end. text has the bytes as written, and a line in brackets for whatever is missing. In ndjson, each line has a part with its stream, offset and base64 data. A first line with missing says why only the end of each stream follows. Requires the role viewer."
       operationId: get-run-log
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -35754,7 +35754,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -35821,7 +35821,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -35864,7 +35864,7 @@ paths:
       description: The oldest first. Requires the role viewer.
       operationId: list-scans
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -35922,7 +35922,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -35979,7 +35979,7 @@ paths:
       description: Poll it until its state is complete or incomplete. Requires the role viewer.
       operationId: get-scan
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -36041,7 +36041,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -36110,7 +36110,7 @@ paths:
       description: Compares its findings with the current configuration. Requires the role viewer.
       operationId: get-scan-proposal
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -36211,7 +36211,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -36261,7 +36261,7 @@ paths:
       description: Built-in ones too, without their members. Requires the role viewer.
       operationId: list-scopes
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -36359,7 +36359,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -36438,7 +36438,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -36524,7 +36524,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -36674,7 +36674,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -36773,7 +36773,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -36851,7 +36851,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -36961,7 +36961,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -37011,7 +37011,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -37068,7 +37068,7 @@ paths:
       description: The leader counts them, so a standby forwards the request. Requires the role viewer.
       operationId: top-series
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -37114,7 +37114,7 @@ paths:
       description: The newest first. When next is set, it is the cursor of the next page. Requires the role viewer.
       operationId: list-sessions
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -37239,7 +37239,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -37301,7 +37301,7 @@ paths:
       description: The filters are those of the list. Times are in UTC. More than 16 MiB are refused. Requires the role viewer.
       operationId: export-sessions
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -37411,7 +37411,7 @@ paths:
       description: As a tree, with what each job waits for. The output of a run is under /api/v1/runs, by the name shown here. Requires the role viewer.
       operationId: get-session
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -37473,7 +37473,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -37538,7 +37538,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -37613,7 +37613,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -37731,7 +37731,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -37828,7 +37828,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -37903,7 +37903,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -38021,7 +38021,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -38113,7 +38113,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-silences
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -38199,7 +38199,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -38302,7 +38302,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -38409,7 +38409,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -38490,7 +38490,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -38578,7 +38578,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -38704,7 +38704,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -38803,7 +38803,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -38898,7 +38898,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -38937,7 +38937,7 @@ paths:
       description: Newest first, with the duration of each step. The newest 10,000 are kept. Requires the role viewer.
       operationId: list-switches
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -39008,7 +39008,7 @@ paths:
       description: Each term has one leader, so it has one record. Requires the role viewer.
       operationId: get-switch
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -39064,7 +39064,7 @@ paths:
       description: Changes nothing. It previews a POST to /api/v1/template-uses, and lists the monitors to test. Requires the role operator.
       operationId: plan-template
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -39200,7 +39200,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -39281,7 +39281,7 @@ paths:
       description: Sorted by template. Requires the role viewer.
       operationId: list-template-uses
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -39347,7 +39347,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -39425,7 +39425,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-templates
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -39511,7 +39511,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -39632,7 +39632,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -39713,7 +39713,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -39801,7 +39801,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -39927,7 +39927,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -40026,7 +40026,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -40079,7 +40079,7 @@ paths:
       description: Alerts, notes, silences, changes, jobs, failovers and log lines, newest first, each within the caller's role. Requires the role viewer.
       operationId: get-timeline
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -40198,7 +40198,7 @@ paths:
       description: Without their secrets. Requires the role admin.
       operationId: list-tokens
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -40288,7 +40288,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -40400,7 +40400,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -40478,7 +40478,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -40531,7 +40531,7 @@ paths:
       description: In time order. When next is set, the plan continues from there. Requires the role viewer.
       operationId: plan-triggers
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -40599,7 +40599,7 @@ paths:
           name: situation
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -40680,7 +40680,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -40797,7 +40797,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -40883,7 +40883,7 @@ paths:
           name: situation
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -40971,7 +40971,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -41099,7 +41099,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -41200,7 +41200,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -41266,7 +41266,7 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-tzdata-releases
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -41351,7 +41351,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -41471,7 +41471,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -41551,7 +41551,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -41638,7 +41638,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -41763,7 +41763,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -41854,7 +41854,7 @@ paths:
       description: Without passwords. Requires the role admin.
       operationId: list-users
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -41939,7 +41939,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -42056,7 +42056,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -42134,7 +42134,7 @@ paths:
           name: declarative
           schema:
             type: boolean
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -42214,7 +42214,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -42337,7 +42337,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -42428,7 +42428,7 @@ paths:
       description: Directors report states, connections and rates to the leader; a standby asks it. Requires the role viewer.
       operationId: list-virtual-services
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -42506,7 +42506,7 @@ paths:
       description: The agents of the real servers inspect their hosts. The request waits up to 6 s for them. Requires the role operator.
       operationId: diagnose-virtual-services
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -42574,7 +42574,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -42694,7 +42694,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -42751,7 +42751,7 @@ paths:
       description: Each due time, file, event or start by hand that has failed or was missed, and is neither complete nor waived. The oldest comes first. Requires the role viewer.
       operationId: list-work
       parameters:
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
@@ -42819,7 +42819,7 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:

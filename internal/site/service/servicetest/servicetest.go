@@ -5,12 +5,17 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"os"
+
+	"time"
 
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/event/volume"
+	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/internal/futago"
@@ -18,6 +23,7 @@ import (
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/replica/keyring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"
@@ -69,8 +75,6 @@ func (Empty) InTurn(ctx context.Context, f func(context.Context) error) error { 
 
 func (Empty) Endpoint(context.Context) *access.Endpoint { return &access.Endpoint{} }
 
-func (Empty) SingleSignOn() (sso.Service, error) { return sso.Service{Records: noRecords{}}, nil }
-
 // ForwardChange fails so that a standby names the leader.
 func (Empty) ForwardChange(context.Context, http.ResponseWriter, *http.Request, bool) error {
 	return futago.Errorf(futago.CodeIncompatible, "there is no other manager")
@@ -107,10 +111,6 @@ func (Empty) Delivered(context.Context, []string) (map[string]bool, error) {
 }
 
 func (Empty) DiscardCounts(context.Context) ([]eventrule.DiscardCount, error) {
-	return nil, nil
-}
-
-func (Empty) EventNotes(context.Context, []futago.Event) ([]eventnote.View, error) {
 	return nil, nil
 }
 
@@ -201,3 +201,42 @@ func (Empty) Alert(context.Context, uint64) (alert.Alert, error) {
 func (Empty) MetricHistory(context.Context) (timeseries.Source, error) {
 	return timeseries.Source{}, errNone
 }
+
+func (Empty) EventNotes(_ context.Context, events []futago.Event) ([]eventnote.View, error) {
+	return make([]eventnote.View, len(events)), nil
+}
+
+func (Empty) SingleSignOn() (sso.Service, error) {
+	write := func(context.Context, func(*record.Batch) error) error { return errNone }
+	return sso.Service{Records: noRecords{}, Write: write, Now: time.Now}, nil
+}
+
+func (Empty) AgentPackages() fleet.Files { return fleet.FilesOf(os.DevNull) }
+
+func (Empty) RevokeEnrolmentToken(context.Context, service.Actor, string) error { return errNone }
+
+func (Empty) TestChannel(context.Context, string, json.RawMessage) error { return errNone }
+
+func (Empty) LargestSenders(context.Context, volume.Query) (volume.LargestSenders, error) {
+	return volume.LargestSenders{}, nil
+}
+
+func (Empty) ScanRecords() (record.Reader, error) { return noRecords{}, nil }
+
+func (Empty) WriteScans(context.Context, service.Actor, func(record.Reader, *record.Batch) error) error {
+	return errNone
+}
+
+func (Empty) DiagnoseVirtualServices(context.Context, string) ([]lb.Finding, error) { return nil, nil }
+
+func (Empty) EndSafeMode(context.Context, service.Actor) ([]string, error) { return nil, nil }
+
+func (Empty) SecretKey() keyring.SecretKey { return keyring.SecretKey{} }
+
+func (Empty) RotateSecretKey(context.Context, service.Actor) error { return nil }
+
+func (Empty) Fencing() fence.Service { return noFences{} }
+
+type noFences struct{ fence.Service }
+
+func (noFences) Status(context.Context) []fence.HostFencing { return nil }
