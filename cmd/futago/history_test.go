@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/recovery/forecast"
@@ -209,6 +210,7 @@ func TestStatus_CheckInMaintenance(t *testing.T) {
 	work := futago.Maintenance{Member: futago.MemberB, Until: p.status.Now.Add(time.Hour), By: "mai"}
 	p.status.Members[1].Reachable = false
 	p.status.Redundancy, p.status.Findings = futago.RedundancyNoSpare, []string{work.String()}
+	p.status.FindingFacts = []*futago.Fact{clusterfact.Maintenance(work)}
 	check("away", program.ExitFailed)
 	p.status.Maintenance = []futago.Maintenance{work}
 	check("away in maintenance", program.ExitOK)

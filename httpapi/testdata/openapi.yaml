@@ -12780,7 +12780,7 @@ components:
             - array
             - "null"
         recorded:
-          description: Monitors record their template in from. Otherwise it is inferred from their names.
+          description: "Always true: monitors record their template in from."
           type: boolean
         service:
           description: down withholds only the alerts of this template's monitors.

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net"
@@ -13,6 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/futago"
 )
 
@@ -20,7 +22,7 @@ func TestStartingManagerIsSkipped(t *testing.T) {
 	var refused atomic.Int32
 	a := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		refused.Add(1)
-		http.Error(w, `{"status":503,"code":"unavailable","detail":"this member is starting"}`, http.StatusServiceUnavailable)
+		refuseAsStarting(w)
 	}))
 	defer a.Close()
 	b := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "{}") }))
@@ -75,7 +77,7 @@ func TestStartingManagerHidesNothing(t *testing.T) {
 	a := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
 	defer a.Close()
 	b := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		http.Error(w, `{"status":503,"code":"unavailable","detail":"this member is starting"}`, http.StatusServiceUnavailable)
+		refuseAsStarting(w)
 	}))
 	defer b.Close()
 	c, err := New(Config{Addresses: []string{"a"}})
@@ -87,4 +89,10 @@ func TestStartingManagerHidesNothing(t *testing.T) {
 	if err := c.Do(t.Context(), http.MethodPost, "/", "", nil, nil); futago.CodeOf(err) != futago.CodeUnknown || !strings.Contains(err.Error(), a.URL) {
 		t.Error(err)
 	}
+}
+
+func refuseAsStarting(w http.ResponseWriter) {
+	e := clusterfact.Starting.Error(futago.CodeUnavailable)
+	w.WriteHeader(http.StatusServiceUnavailable)
+	_ = json.NewEncoder(w).Encode(Problem{Status: http.StatusServiceUnavailable, Code: e.Code, Detail: e.Message, Fact: e.Fact})
 }
