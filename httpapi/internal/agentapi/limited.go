@@ -2,9 +2,8 @@ package agentapi
 
 import (
 	"context"
-	"io"
-
 	"crypto/x509"
+	"io"
 	"net/netip"
 	"slices"
 

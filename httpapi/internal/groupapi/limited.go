@@ -2,9 +2,8 @@ package groupapi
 
 import (
 	"context"
-	"strings"
-
 	"slices"
+	"strings"
 
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"

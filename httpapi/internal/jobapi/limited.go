@@ -1,12 +1,11 @@
 package jobapi
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
-
-	"cmp"
-	"fmt"
 	"time"
 
 	"github.com/futago/futago/httpapi/internal/redact"

@@ -8,13 +8,12 @@ package service
 
 import (
 	"context"
+	"crypto/x509"
 	"encoding/json"
 	"io"
 	"net/http"
-	"time"
-
-	"crypto/x509"
 	"net/netip"
+	"time"
 
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/access/sso"

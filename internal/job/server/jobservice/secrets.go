@@ -3,13 +3,12 @@ package jobservice
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
-
-	"errors"
-	"reflect"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"os"
-
 	"time"
 
 	"github.com/futago/futago/internal/access"
