@@ -189,17 +189,3 @@ func read(t *testing.T, file string) string {
 	}
 	return string(text)
 }
-
-func TestStoredTextKeepsItsReleasedWording(t *testing.T) {
-	kind := groupfact.MonitorFailed
-	defer func(wording string) { kind.English = wording }(kind.English)
-	failure := kind.New("db", nil, fact.Output("refused"))
-	if got := fact.AsReleased("as given", nil); got != "as given" {
-		t.Errorf("a text without a fact became %q", got)
-	}
-	kind.English = "check {monitor} is down[: {cause}]"
-	stored := fact.AsReleased(fact.Text(failure), failure)
-	if stored != "monitor db failed: refused" || groupfact.FailedMonitor(groupfact.OfFailure(stored, nil)) != "db" {
-		t.Errorf("got %q", stored)
-	}
-}

@@ -16,6 +16,8 @@ import (
 	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/yamljson"
+	"github.com/futago/futago/internal/run/consumed"
+	"github.com/futago/futago/internal/run/server/agents"
 )
 
 // arm puts triggers, and returns the first refusal.
@@ -76,7 +78,7 @@ limit: {sessions: 1000, within: 1h}
 	// An agent does not know whether its report was taken, and repeats it.
 	report := func(round int) {
 		s.eventually("a file is taken", func() error {
-			return s.orders(s.leader(leader)).FileFound(t.Context(), futago.Agent{}, futago.FileFound{
+			return reportFile(t, s.orders(s.leader(leader)), futago.FileFound{
 				Trigger: "files", Facility: "h", Journal: "j", Number: uint64(round + 1), Path: fmt.Sprint("/in/", round),
 			})
 		})
@@ -163,7 +165,7 @@ func TestTriggers_Misfire(t *testing.T) {
 	s.must(s.putNode(a, futago.Node{ID: "db2", Platform: futago.PlatformLinux}))
 	s.must(s.arm(a, "{name: where, start: {unit: u, variables: {WHAT: x}}, file: {on: h, path: '/in/*'}}"))
 	s.require("an agent cannot start what another node's files start", func() error {
-		err := s.orders(a).FileFound(t.Context(), futago.Agent{}, futago.FileFound{Trigger: "where", Facility: "db2", Journal: "j", Number: 1, Path: "/in/x"})
+		err := reportFile(t, s.orders(a), futago.FileFound{Trigger: "where", Facility: "db2", Journal: "j", Number: 1, Path: "/in/x"})
 		if err == nil {
 			t.Fatal("a file was taken of a node that the trigger is not for")
 		}
@@ -201,4 +203,14 @@ func TestTriggers_Misfire(t *testing.T) {
 			return fmt.Errorf("there is no report, %w", err)
 		})
 	})
+}
+
+// reportFile hands the leader's triggers a file, as an agent's report does.
+func reportFile(t *testing.T, o agents.Runs, f futago.FileFound) error {
+	runner := o.(orders).m.triggerRunner()
+	if runner == nil {
+		return futago.Errorf(futago.CodeUnavailable, "it does not lead")
+	}
+	_, err := runner.ReportFiles(t.Context(), "h", consumed.Report{Watch: futago.FileWatch{Trigger: f.Trigger, Facility: f.Facility}, Journal: f.Journal, Found: &f})
+	return err
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/manager/clock"
-	"github.com/futago/futago/internal/replica/entry"
 )
 
 // Expiry returns the time from which ages are counted. Whatever deletes by age uses it
@@ -39,8 +38,4 @@ func (e Env) StoreClock(ctx context.Context) {
 		Sleep(ctx, clock.ReviewInterval)
 		return err
 	})
-}
-
-func (r *Replica) writesRecords() bool {
-	return r.Machine.Version() >= (entry.WriteRecords{}).MinVersion()
 }

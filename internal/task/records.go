@@ -2,7 +2,6 @@ package task
 
 import (
 	"context"
-	"time"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/entry"
@@ -13,21 +12,6 @@ import (
 
 // Records reads the replica's documents.
 func (r *Replica) Records() record.Reader { return r.Store.Records() }
-
-// AwaitRecords waits until the cluster version allows writing documents. It returns false
-// if ctx is done or the replica closes first.
-func (r *Replica) AwaitRecords(ctx context.Context) bool {
-	for !r.writesRecords() {
-		select {
-		case <-time.After(100 * time.Millisecond):
-		case <-r.Closed:
-			return false
-		case <-ctx.Done():
-			return false
-		}
-	}
-	return true
-}
 
 // RecordLog reads the replica's documents and writes them in this manager's name.
 func (e Env) RecordLog(r *Replica) record.Log { return recordLog{r.Records(), e, r} }

@@ -28,9 +28,6 @@ type SecretKeeper struct {
 func (k SecretKeeper) Run(ctx context.Context) { k.Env.Loop(ctx, "secrets", k.serve) }
 
 func (k SecretKeeper) serve(ctx context.Context, r *task.Replica) error {
-	if !r.AwaitRecords(ctx) {
-		return nil
-	}
 	// No change makes a secret unreadable, so the scan ends once it finds none.
 	var readable bool
 	var checkedAt stamp

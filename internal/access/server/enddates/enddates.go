@@ -87,9 +87,6 @@ func (r Runner) Run(ctx context.Context) {
 		names = append(names, k.alert)
 	}
 	r.Env.Loop(ctx, "end dates", func(ctx context.Context, replica *task.Replica) error {
-		if !replica.AwaitRecords(ctx) {
-			return nil
-		}
 		alerts, err := replica.Alerts(ctx, r.Alerts, names...)
 		v := review{replica: replica, alerts: alerts}
 		for err == nil {

@@ -42,9 +42,6 @@ type Runner struct {
 
 // rounds calls round at intervals, and commits its signals.
 func (r Runner) rounds(ctx context.Context, replica *task.Replica, name string, round func(*task.Alerts) error) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	alerts, err := replica.Alerts(ctx, r.Alerts, name)
 	if err != nil {
 		return err

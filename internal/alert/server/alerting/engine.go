@@ -96,9 +96,6 @@ func (e *Engine) Run(ctx context.Context) {
 
 // serve loads the state and commits one change after another, until one fails.
 func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	log := e.env.RecordLog(replica)
 	state, err := e.load(ctx, log)
 	if err != nil {

@@ -96,9 +96,6 @@ func (r Runner) open(ctx context.Context, replica *task.Replica) (*run, error) {
 }
 
 func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	x, err := r.open(ctx, replica)
 	if err != nil {
 		return err

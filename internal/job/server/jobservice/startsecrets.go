@@ -188,10 +188,6 @@ const resealInterval = time.Minute
 // earlier release, or before the started unit declared them secret.
 func (k Secrets) ResealStarts(ctx context.Context) {
 	k.Env.Loop(ctx, "sealing start variables", func(ctx context.Context, r *task.Replica) error {
-		if !r.AwaitRecords(ctx) {
-			task.Sleep(ctx, time.Second)
-			return nil
-		}
 		err := k.ResealStored(ctx, r)
 		task.Sleep(ctx, resealInterval)
 		return err

@@ -59,9 +59,6 @@ type Compactor struct {
 // Run works until ctx is done.
 func (c Compactor) Run(ctx context.Context) {
 	c.Env.Loop(ctx, "metric compaction", func(ctx context.Context, r *task.Replica) error {
-		if !r.AwaitRecords(ctx) {
-			return nil
-		}
 		if err := r.Raft.VerifyRead(ctx); err != nil {
 			return err
 		}

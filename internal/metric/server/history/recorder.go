@@ -161,9 +161,6 @@ func (r *Recorder) await(ctx context.Context, done func() bool) error {
 func (r *Recorder) Run(ctx context.Context) { r.env.Loop(ctx, "metric history", r.serve) }
 
 func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	if err := replica.Raft.VerifyRead(ctx); err != nil {
 		return err
 	}

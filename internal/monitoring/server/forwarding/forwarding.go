@@ -36,9 +36,6 @@ func (r Runner) Run(ctx context.Context) { r.Env.Loop(ctx, "destinations", r.ser
 
 // serve runs one sender for each destination, until a destination or safe mode changes.
 func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	if err := replica.Raft.VerifyRead(ctx); err != nil {
 		return err
 	}

@@ -118,9 +118,6 @@ func sweepPause(instances int, took time.Duration) time.Duration {
 }
 
 func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	if err := replica.Raft.VerifyRead(ctx); err != nil {
 		return err
 	}

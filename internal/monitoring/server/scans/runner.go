@@ -46,9 +46,6 @@ type session struct {
 }
 
 func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
-	if !replica.AwaitRecords(ctx) {
-		return nil
-	}
 	if err := replica.Raft.VerifyRead(ctx); err != nil {
 		return err
 	}

@@ -47,14 +47,6 @@ func (l *List) EndRun(ctx context.Context, a futago.Agent, r futago.RunResult) e
 	return l.o.Runs.EndRun(ctx, a, r)
 }
 
-// FileFound takes the report of a file that an agent was told to look for.
-func (l *List) FileFound(ctx context.Context, a futago.Agent, f futago.FileFound) error {
-	if err := first(checkFound(&f), l.allow(a, f.Facility, true)); err != nil {
-		return err
-	}
-	return l.o.Runs.FileFound(ctx, a, f)
-}
-
 // allow refuses what an agent does for nodes of others. Afterwards, the nodes that it served
 // before are its own, too.
 func (l *List) allow(a futago.Agent, node futago.FacilityID, afterwards bool) error {

@@ -47,7 +47,6 @@ type Runs interface {
 	// Watches returns what the agent of the nodes is to look for, and whether that is known
 	// yet. It answers from memory.
 	Watches(nodes []futago.FacilityID) (o futago.WatchOrder, known bool)
-	FileFound(ctx context.Context, a futago.Agent, f futago.FileFound) error
 }
 
 // Options are what New needs.

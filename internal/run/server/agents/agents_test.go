@@ -98,15 +98,6 @@ func TestPoll_Watches(t *testing.T) {
 		if o, took := h.must(); took < 22*time.Second || len(o.Topics) != 0 {
 			t.Errorf("after %s: %+v", took, o)
 		}
-		found := futago.FileFound{Trigger: "x", Facility: "A", Journal: "j", Number: 1, Path: "/in/x"}
-		if err := l.FileFound(t.Context(), h.Agent, found); err != nil || len(w.found) != 1 {
-			t.Errorf("%v, %+v", err, w.found)
-		}
-		for _, f := range []futago.FileFound{{Trigger: "x", Facility: "A", Number: 1}, {Trigger: "x", Facility: "A", Journal: "j"}, {Trigger: "x", Facility: "B", Journal: "j", Number: 1}} {
-			if err := l.FileFound(t.Context(), h.Agent, f); err == nil || len(w.found) != 1 {
-				t.Errorf("%+v is taken", f)
-			}
-		}
 	})
 }
 

@@ -208,9 +208,8 @@ func (*orders) StartRun(context.Context, futago.Agent, futago.RunStart) (g futag
 }
 func (*orders) Granted(context.Context, futago.Agent, string) (bool, error) { return true, nil }
 
-func (*orders) EndRun(context.Context, futago.Agent, futago.RunResult) error    { return nil }
-func (*orders) FileFound(context.Context, futago.Agent, futago.FileFound) error { return nil }
-func (*orders) Watches([]futago.FacilityID) (o futago.WatchOrder, known bool)   { return o, true }
+func (*orders) EndRun(context.Context, futago.Agent, futago.RunResult) error  { return nil }
+func (*orders) Watches([]futago.FacilityID) (o futago.WatchOrder, known bool) { return o, true }
 func (*orders) Restarted(context.Context, futago.Agent, futago.AgentPoll, []futago.FacilityID) error {
 	return nil
 }

@@ -105,13 +105,6 @@ func checkResult(r *futago.RunResult) error {
 	return first(checkRun(r.Run), text("request", r.Request, maxText))
 }
 
-func checkFound(f *futago.FileFound) error {
-	if f.Journal == "" || f.Number == 0 || len(f.Path) > maxPath || f.Age < 0 {
-		return futago.Errorf(futago.CodeInvalid, "a file that was found needs a journal, a number from 1 on, and a path of at most %d bytes", maxPath)
-	}
-	return first(text("trigger", f.Trigger, maxText), text("journal", f.Journal, maxText))
-}
-
 func checkPart(p *futago.OutputPart) error {
 	if p.Stream != futago.Stdout && p.Stream != futago.Stderr {
 		return futago.Errorf(futago.CodeInvalid, "stream: %.40q is neither stdout nor stderr", p.Stream)

@@ -31,7 +31,6 @@ type world struct {
 	ended    []futago.RunResult
 	restarts []string
 	watch    futago.WatchOrder
-	found    []futago.FileFound
 	failing  error // of the next restarts
 	looks    int   // at the orders
 	ways     []string
@@ -109,13 +108,6 @@ func (w *world) Watches([]futago.FacilityID) (futago.WatchOrder, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.watch, true
-}
-
-func (w *world) FileFound(_ context.Context, _ futago.Agent, f futago.FileFound) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.found = append(w.found, f)
-	return w.failing
 }
 
 func (w *world) Enrolled(context.Context) ([]futago.Agent, error) {
