@@ -39,7 +39,7 @@ var kindsByTag = map[string]string{
 	"repository": "nodes scopes credentials discoveries",
 	"accounts":   "users tokens roles directories oidc-providers certificates",
 	"agents":     "settings/registration",
-	"cluster":    "fence-devices backup-schedules retention-policies endpoints",
+	"cluster":    "fence-devices backup-schedules retention-policies endpoints sites",
 	"jobs":       "jobs job-queues triggers calendars tzdata-releases",
 	"groups":     "groups pairs",
 	"guests":     "guests",

@@ -38,6 +38,7 @@ type NewRuns struct {
 	StopCommand string              `json:"stop_command,omitempty" maxLength:"32768" doc:"Command that stops the run. Without one its process group gets SIGTERM, and SIGKILL after grace."`
 	Grace       futago.Duration     `json:"grace,omitempty"`
 	StartWithin futago.Duration     `json:"start_within,omitempty" doc:"Nodes whose agents have not fetched the command by then are skipped: 1s to 168h; the default is 5m."`
+	Timeout     futago.Duration     `json:"timeout,omitempty" doc:"The leader stops each run that has lasted this long."`
 	Package     string              `json:"package,omitempty" pattern:"^futago[A-Za-z0-9._+-]{1,150}@[0-9a-f]{64}$" doc:"Instead of a command: NAME@SHA256 of a served agent package, which the nodes receive in the directory."`
 }
 
@@ -89,6 +90,7 @@ func (n *NewRuns) batch(who service.Actor, now time.Time) (b futago.RunBatch, er
 		// Of the proposal's id, so that a repeated request is the same batch.
 		Name:        strings.ToLower(base32.StdEncoding.EncodeToString(who.Proposal[:5])),
 		StartBefore: now.Add(within),
+		Timeout:     max(n.Timeout, 0),
 		Order: futago.RunOrder{
 			Command: n.Command, Script: n.Script, Task: task, User: n.User, Login: n.Login, Directory: n.Directory, Env: n.Env,
 			KeepOutput: keep, OutputFile: n.OutputFile, AppendFile: n.AppendFile, StopCommand: n.StopCommand, Grace: n.Grace,

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"hash/fnv"
 	"maps"
 	"slices"
 	"sync"
@@ -27,6 +28,14 @@ type outcome struct {
 	result unique.Handle[unitResult]
 	// The start of the session, and the start and end of its first job.
 	started, jobStarted, jobEnded instant
+	retried                       instant
+	work                          uint64 // tells the attempts of one piece of work from those of another
+}
+
+func hashOfWork(id string) uint64 {
+	h := fnv.New64a()
+	h.Write([]byte(id))
+	return h.Sum64()
 }
 
 type unitResult struct {

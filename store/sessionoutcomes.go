@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"math"
@@ -15,7 +16,7 @@ import (
 
 // SessionOutcomes visits the sessions of a unit, or of all for "", that started in a period, in no
 // particular order. Each first job has only its state, its result and its times.
-func (s *Store) SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, *futago.SessionJob)) error {
+func (s *Store) SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(unit futago.JobID, work uint64, whole *futago.SessionJob)) error {
 	first, before, err := s.sessionNumbers(ctx, futago.SessionQuery{From: p.From, To: p.Until})
 	if err != nil {
 		return err
@@ -37,7 +38,8 @@ func (s *Store) SessionOutcomes(ctx context.Context, p futago.Period, unit futag
 			}
 			r := o.result.Value()
 			whole = futago.SessionJob{State: r.state, Status: r.status, Reason: r.reason, StartedAt: o.jobStarted.time(), EndedAt: o.jobEnded.time()}
-			visit(r.unit, &whole)
+			whole.RetriedAt = o.retried.time()
+			visit(r.unit, o.work, &whole)
 		}
 	}
 	return nil
@@ -94,6 +96,8 @@ func (s *Store) readOutcomes(ctx context.Context, numbers []uint64) ([]outcome, 
 				started:    instantOf(gjson.GetBytes(r.doc, "started_at").Time()),
 				jobStarted: instantOf(whole.StartedAt),
 				jobEnded:   instantOf(whole.EndedAt),
+				retried:    instantOf(whole.RetriedAt),
+				work:       hashOfWork(cmp.Or(gjson.GetBytes(r.doc, "work.id").Str, r.id)),
 			}
 			list = append(list, o)
 			ownResult := row.Int(10) != 0 // otherwise markIdle derives it from other rows
@@ -120,6 +124,8 @@ func outcomeOf(ctx context.Context, c *litedb.Conn, session string, row litedb.R
 			whole.Reason = futago.JobReason(value.Str)
 		case "started_at":
 			whole.StartedAt = value.Time()
+		case "retried_at":
+			whole.RetriedAt = value.Time()
 		case "ended_at":
 			whole.EndedAt = value.Time()
 		}

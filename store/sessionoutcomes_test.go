@@ -48,7 +48,7 @@ func TestSessionOutcomesAgreeWithTheList(t *testing.T) {
 		for i := range page.Sessions {
 			want[describe(&page.Sessions[i].Whole)]++
 		}
-		count := func(_ futago.JobID, j *futago.SessionJob) { got[describe(j)]++ }
+		count := func(_ futago.JobID, _ uint64, j *futago.SessionJob) { got[describe(j)]++ }
 		unit := []futago.JobID{"", "u"}[number%2]
 		noError(t, s.SessionOutcomes(t.Context(), futago.Period{From: at(1), Until: at(99)}, unit, count))
 		if !maps.Equal(got, want) {

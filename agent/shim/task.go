@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/agent/task"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/memlimit"
+	"github.com/futago/futago/internal/run/found"
 )
 
 // errStopped ends a task.
@@ -32,7 +33,10 @@ func (h *holder) do(asked <-chan struct{}, managers func() (task.Managers, error
 	done := make(chan futago.RunResult, 1)
 	go func() {
 		r := futago.RunResult{End: futago.RunExited}
-		value, err := t.Run(ctx, task.Env{Run: h.run.Start.Run, Stdout: h.stdout, Stderr: h.stderr, Managers: managers, As: asUser})
+		value, err := t.Run(ctx, task.Env{
+			Run: h.run.Start.Run, Stdout: h.stdout, Stderr: h.stderr, Managers: managers, As: asUser,
+			LiteralPath: h.run.Run.Env[found.LiteralPath] != "",
+		})
 		r.ExitCode = value
 		if err != nil {
 			r.Detail = err.Error()

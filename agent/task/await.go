@@ -57,7 +57,7 @@ func await(ctx context.Context, f *futago.JobFile, e Env) (int, error) {
 		ctx, cancel = context.WithTimeoutCause(ctx, f.Timeout.D(), errLate)
 		defer cancel()
 	}
-	p := newPattern(f.Path)
+	p := newPattern(f.Path, e)
 	w := newWatch()
 	defer w.close()
 	var last map[string]*sight // nil before the first look

@@ -10,7 +10,11 @@ import (
 // pattern is a path whose last element may have * and ?.
 type pattern struct{ glob.Pattern }
 
-func newPattern(file string) pattern { return pattern{glob.New(file)} }
+func newPattern(file string, e Env) pattern {
+	p := pattern{glob.New(file)}
+	p.Several = p.Several && !e.LiteralPath
+	return p
+}
 
 // files returns what there is, by name. A directory that is missing has no files.
 func (p *pattern) files() (map[string]fs.FileInfo, error) {

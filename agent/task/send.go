@@ -24,7 +24,7 @@ func send(ctx context.Context, t *futago.JobTransfer, e Env) error {
 	if err := whole("path", t.Path); err != nil {
 		return err
 	}
-	p := newPattern(t.Path)
+	p := newPattern(t.Path, e)
 	found, err := p.files()
 	if err != nil {
 		return explain(err, "the files cannot be checked")

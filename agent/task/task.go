@@ -29,6 +29,8 @@ type Env struct {
 	Run string
 	// Stdout and Stderr take its output; writes to them do not fail.
 	Stdout, Stderr io.Writer
+	// LiteralPath says that its path names one file, even with * or ?.
+	LiteralPath bool
 	// Managers connects to the managers.
 	Managers func() (Managers, error)
 	// As calls f with the rights of a user, "" for that of this process, and returns its error.

@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/cmd/futago/internal/sitecmd"
 	"github.com/futago/futago/cmd/futago/internal/triggercmd"
 	"github.com/futago/futago/cmd/internal/agentcmd"
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/metric/dashboard"
@@ -89,9 +90,10 @@ type grammar struct {
 	Agents   agentNoun            `cmd:"" hidden:"" lists:""`
 	Switch   clustercmd.SwitchCmd `cmd:"" help:"Transfer leadership to the other manager."`
 
-	Tzdata    triggercmd.TzdataCmd   `cmd:"" help:"Show and update the time zone rules of schedules."`
-	Calendars triggercmd.CalendarCmd `cmd:"" hidden:"" lists:"" set:"kind=calendar"`
-	Calendar  triggercmd.CalendarCmd `cmd:"" set:"kind=calendar" help:"Show and change calendars: business days, holidays, hours."`
+	Site      cli.KindCmd[sitezone.Site] `cmd:"" set:"kind=site" help:"The time zone of whatever names none."`
+	Tzdata    triggercmd.TzdataCmd       `cmd:"" help:"Show and update the time zone rules of schedules."`
+	Calendars triggercmd.CalendarCmd     `cmd:"" hidden:"" lists:"" set:"kind=calendar"`
+	Calendar  triggercmd.CalendarCmd     `cmd:"" set:"kind=calendar" help:"Show and change calendars: business days, holidays, hours."`
 
 	Drill       clustercmd.DrillCmd       `cmd:"" help:"Practise a failover on the running cluster, and measure it."`
 	Recover     recoverycmd.RecoverCmd    `cmd:"" help:"Diagnose and repair this host."`

@@ -24,7 +24,7 @@ var helpGroups = [][2]string{
 	{"Metrics", "query series report dashboard display destination"},
 	{"Devices", "discover discovery credential profile snmp mib"},
 	{"Notify", "alert route channel silence dependency"},
-	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},
+	{"Run jobs", "run runs job session trigger calendar site tzdata winrm"},
 	{"Fail over", "group pair lb fence fence-device sambamon nfsmon"},
 	{"Access", "user token role directory oidc certificate endpoint key audit"},
 	{"Operate", "status timeline why what-if switch maintenance drill purge clock"},

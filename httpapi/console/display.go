@@ -112,6 +112,8 @@ func (c *console) statusPage(w http.ResponseWriter, r *http.Request, visit *disp
 			return report.Available(ctx, history, p, q)
 		},
 	}
+	site, _ := c.o.Services.Calendars.TimeZone(r.Context()) // the page reports a replica that cannot be read
+	visit.TimeZone = site.Or(visit.TimeZone)
 	b := &statusPageBody{Status: c.board.Get(r.Context(), visit, source), Title: visit.Title, Note: visit.Note, zone: visit.Location()}
 	name := "status-page"
 	if wantsRenewal(r) {

@@ -24,6 +24,7 @@ var settings = []setting{
 	{"System", "pairs", "Pairs", "Two nodes that run failover groups.", ""},
 	{"System", "fence-devices", "Fence devices", "BMCs, hypervisors and cloud APIs that can power off a host.", ""},
 	{"System", "backup-schedules", "Backup schedules", "Regular backups to a directory of the leader's host.", ""},
+	{"System", "sites", "Time zone", "The time zone of whatever names none.", ""},
 	{"System", "retention-policies", "Retention", "The age and size limits of the history.", ""},
 	{"System", "destinations", "Destinations", "External stores that receive all samples or events.", ""},
 	{"Monitoring", "monitors", "Monitors", "One check at an interval, on a node or on each node of a scope.", "/monitors"},

@@ -42,7 +42,8 @@ func (c *console) previewSchedule(w http.ResponseWriter, r *http.Request, _ Call
 	var s *calendar.Schedule
 	given, err := yamljson.ReadOne[futago.Schedule]([]byte(r.URL.Query().Get("schedule")))
 	if err == nil {
-		s, err = calendar.NewSchedule(given, calendars)
+		site, _ := c.o.Services.Calendars.TimeZone(r.Context()) // the calendars were just read from the same replica
+		s, err = calendar.NewSchedule(*site.Trigger(futago.Trigger{Schedule: &given}).Schedule, calendars)
 	}
 	if err != nil {
 		return writeJSON(w, schedulePreview{Problem: problemOf(err)})

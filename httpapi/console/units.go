@@ -169,6 +169,7 @@ func (c *console) startSession(ctx context.Context, w http.ResponseWriter, r *ht
 			return "", workfact.RepeatsDay.Error(futago.CodeConflict, req.Day)
 		}
 	}
+	req.Again = req.Again || r.PostForm.Has("confirmed")
 	out, err := c.o.Services.Jobs.StartDays(ctx, by, req)
 	return out.ID, err
 }

@@ -7,12 +7,11 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/resource"
 )
 
 // Protection is a rule that delays an alert's messages, or its end.
@@ -66,7 +65,7 @@ func Protections(ctx context.Context, r record.Reader, nodes *node.Index, a *Ale
 	dependencies, errDependencies := Dependencies.All(ctx, r)
 	hosts, errHosts := GroupHosts.Scan(ctx, r, record.Range{})
 	used, errUsage := classUsage.Scan(ctx, r, record.Range{})
-	stored, errCalendars := record.Class[futago.Calendar](resource.ClassCalendar).Scan(ctx, r, record.Range{})
+	stored, errCalendars := sitezone.Calendars(ctx, r)
 	calendars, err := calendar.Compile(stored)
 	if err = cmp.Or(errRoutes, errSilences, errDependencies, errHosts, errUsage, errCalendars, err); err != nil {
 		return nil, err

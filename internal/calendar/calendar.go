@@ -57,8 +57,7 @@ func (c *Calendar) on(d futago.Date) []*rule {
 			continue
 		}
 		for r := range c.rules {
-			fits := func(s *days) bool { return s.has(c, day) }
-			if r := &c.rules[r]; len(r.days) == 0 || slices.ContainsFunc(r.days, fits) {
+			if r := &c.rules[r]; r.isFor(c, day) {
 				all[i] = append(all[i], r)
 			}
 		}

@@ -55,7 +55,7 @@ func (k *compiler) calendar(name string) (*Calendar, error) {
 
 func (k *compiler) compile(given *futago.Calendar) (c *Calendar, err error) {
 	c = &Calendar{name: given.Name, from: given.From, until: given.Until}
-	if c.zone, err = zone.Load(given.TimeZone); err != nil {
+	if c.zone, err = zone.Load(cmp.Or(given.TimeZone, "UTC")); err != nil {
 		return nil, err
 	}
 	if c.until != 0 && c.until < c.from {

@@ -169,6 +169,8 @@ type RunOrder struct {
 	// SecretValues names the variables whose values in the output are secret. An agent that cannot
 	// mask them refuses the run.
 	SecretValues []string `json:"secret_values,omitzero"`
+	// Strict makes a failure of any of its commands count. The manager moves it into Command on delivery.
+	Strict bool `json:"strict,omitzero" since:"9"`
 }
 
 // MaxKeptOutput bounds what a result has of one stream, in bytes.

@@ -46,8 +46,8 @@ func (d *Date) UnmarshalText(b []byte) error {
 type Calendar struct {
 	Name        string `json:"name"`
 	Description string `json:"description,omitempty"`
-	// TimeZone is an IANA name like "Asia/Tokyo".
-	TimeZone string `json:"time_zone"`
+	// TimeZone is an IANA name like "Asia/Tokyo"; default is the site's.
+	TimeZone string `json:"time_zone,omitempty"`
 	// From and Until are the first and the last day that it is made for. It does not
 	// operate on others.
 	From  Date `json:"from,omitzero"`
@@ -59,6 +59,14 @@ type Calendar struct {
 	// Rules are tried in order, and the first that is for a time decides. It does not
 	// operate when none is.
 	Rules []CalendarRule `json:"rules"`
+}
+
+// MinVersion returns the cluster version that knows a calendar in the site's zone.
+func (c Calendar) MinVersion() uint32 {
+	if c.TimeZone == "" {
+		return 9
+	}
+	return 1
 }
 
 // CalendarRule says whether a calendar operates at some hours of some days.
@@ -108,6 +116,6 @@ type Schedule struct {
 	From  string   `json:"from,omitempty"`
 	// Calendar, where one is named, must operate at a time for it to be due.
 	Calendar string `json:"calendar,omitempty"`
-	// TimeZone is an IANA name; default is that of the calendar, else UTC.
+	// TimeZone is an IANA name; default is that of the calendar, else the site's.
 	TimeZone string `json:"time_zone,omitempty"`
 }

@@ -28,6 +28,10 @@ type GroupState struct {
 	// Leaving: Host is to stop it. That is never taken back: it runs there again under another
 	// grant at the earliest.
 	Leaving bool `json:"leaving,omitempty"`
+	// Forced: the planned move goes on although a stop script fails. StopFails: such a failure has
+	// ended one, so no other begins until an operator moves or clears the group.
+	Forced    bool `json:"forced,omitzero" since:"9"`
+	StopFails bool `json:"stop_fails,omitzero" since:"9"`
 	// To is where it is to run next, "" for no host in particular. A host that has the group
 	// keeps it until To can take it.
 	To MemberID `json:"to,omitempty"`
@@ -457,6 +461,8 @@ type GroupWord struct {
 	Host MemberID  `json:"host,omitempty"`
 	// Monitor is for the verbs pause and continue; "" means all.
 	Monitor string `json:"monitor,omitempty"`
+	// Force lets a move go on although a stop script fails.
+	Force bool `json:"force,omitzero" since:"9"`
 }
 
 // What a group can be as a whole, beside the phases of a host.

@@ -12,12 +12,14 @@ type JobID string
 // itself, the outermost one.
 type JobUnit struct {
 	Job
-	// TimeZone is that of the times of day in it, an IANA name like "Asia/Tokyo"; "" is UTC.
+	// TimeZone is that of the times of day in it, an IANA name like "Asia/Tokyo"; "" is the site's.
 	TimeZone  string        `json:"time_zone,omitempty"`
 	Variables []JobVariable `json:"variables,omitempty"`
 	// Alone refuses a session while another one of this unit is open, however it is started.
 	Alone bool `json:"alone,omitempty"`
-	// IfBusy "wait" makes such a session wait for its turn instead.
+	// Parallel lets sessions with equal inputs overlap. By default they run one at a time.
+	Parallel bool `json:"parallel,omitzero" since:"9"`
+	// IfBusy "wait" makes a session that Alone refuses wait for its turn instead.
 	IfBusy string `json:"if_busy,omitzero" enum:"wait"`
 	// EveryRun says that each due time, file and event counts, although no input tells them apart.
 	// A later success then settles no earlier failure.
@@ -70,8 +72,8 @@ type Job struct {
 	Jobs     []Job        `json:"jobs,omitempty"`
 
 	// Ends says which end values are good. DecidedBy names the jobs of a net that decide how
-	// it ends: as the worst of them. Default are those on whose end, good or bad, no other
-	// job of the net depends.
+	// it ends: as the worst of them. By default any job that fails does, and otherwise
+	// those on whose end, good or bad, no other job of the net depends.
 	Ends      *JobEnds      `json:"ends,omitempty"`
 	DecidedBy []JobID       `json:"decided_by,omitempty"`
 	Repeat    *JobRepeat    `json:"repeat,omitempty"`
@@ -204,7 +206,7 @@ type JobVariable struct {
 	// waits for the job.
 	Job     JobID  `json:"job,omitempty"`
 	Pattern string `json:"pattern,omitempty"`
-	// PerNode gives each node the value that Job has found on that node.
+	// PerNode refuses the variable where no node is known, and gives it to no node on which Job has not run.
 	PerNode bool `json:"per_node,omitzero"`
 }
 
@@ -235,9 +237,14 @@ type JobCommand struct {
 	AppendFile  bool              `json:"append_file,omitempty"`
 	StopCommand string            `json:"stop_command,omitempty"`
 	Grace       Duration          `json:"grace,omitempty"`
-	// Shell runs the command or script in place of /bin/sh, like "bash" or "/bin/bash -eu".
+	// Shell runs the command or script in place of bash, like "python3" or "/bin/bash -eu".
 	Shell string `json:"shell,omitzero"`
+	// Strict false runs it under /bin/sh without options, so that only its last command decides.
+	Strict *bool `json:"strict,omitzero" since:"9"`
 }
+
+// IsStrict reports whether a failure of any of its commands counts.
+func (c *JobCommand) IsStrict() bool { return c.Strict == nil || *c.Strict }
 
 // DefaultKeptOutput is how many bytes of the end of each stream a job keeps.
 const DefaultKeptOutput = 4 << 10

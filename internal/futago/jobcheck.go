@@ -38,6 +38,9 @@ func (u *JobUnit) Validate() error {
 	if u.EveryRun && u.LatestOnly {
 		return inField("latest_only", Errorf(CodeInvalid, "every_run and latest_only exclude each other"))
 	}
+	if u.Alone && u.Parallel {
+		return inField("parallel", Errorf(CodeInvalid, "alone and parallel exclude each other"))
+	}
 	if u.IfBusy != "" && (u.IfBusy != "wait" || !u.Alone) {
 		return inField("if_busy", Errorf(CodeInvalid, "if_busy can only be wait, together with alone: true"))
 	}
@@ -468,7 +471,7 @@ func (c *jobCheck) variable(i int) error {
 		return Errorf(CodeInvalid, "it has no source").WithAction("give it a value, or ask or job")
 	case !slices.Contains([]JobType{"", JobTypeText, JobTypeNumber, JobTypeDate, JobTypeSecret}, v.Type):
 		return Errorf(CodeInvalid, "type %q is unknown", v.Type).WithAction("use text, number, date or secret")
-	case v.Ask != "" && v.Value != nil:
+	case v.Ask != "" && v.Value != nil && !strings.Contains(*v.Value, "{{"): // otherwise its session fills it in
 		return v.Accepts(*v.Value)
 	case v.Job == "":
 		return nil

@@ -57,7 +57,7 @@ func (c *jobCheck) known(name string, onNode bool) bool {
 	case kind == "end":
 		return c.jobs[JobID(rest)] != nil
 	default:
-		return kind == "trigger" || slices.Contains([]string{"session.id", "session.day", "session.start", "session.trigger", "job.id"}, name)
+		return kind == "trigger" || slices.Contains(sessionVariables, name)
 	}
 }
 
@@ -181,4 +181,48 @@ func endless(circle []moment) error {
 	}
 	return Errorf(CodeInvalid, "jobs %s wait for each other in a cycle", strings.Join(names, ", ")).
 		WithAction("remove one of these conditions or variables")
+}
+
+// Finders returns the jobs in whose output the variables of j are found.
+func (u *JobUnit) Finders(j *Job) (ids []JobID) {
+	names := jobVariables(j)
+	j.When.Each(func(w *JobCondition) { names = append(names, w.Variable) })
+	for _, v := range u.Variables {
+		if v.Job != "" && slices.Contains(names, v.Name) && !slices.Contains(ids, v.Job) {
+			ids = append(ids, v.Job)
+		}
+	}
+	return ids
+}
+
+// UnfilledInScript returns a variable of the unit or of Futago that a job's script names in braces,
+// although its env does not pass it. It returns "" if there is none.
+func (u *JobUnit) UnfilledInScript(c *JobCommand) string {
+	for _, p := range ParseJobText(c.Script) {
+		if p.Variable != "" && u.HasVariable(p.Variable) && !c.Passes(p.Variable) {
+			return p.Variable
+		}
+	}
+	return ""
+}
+
+// HasVariable reports whether the unit declares a variable, or Futago provides it.
+func (u *JobUnit) HasVariable(name string) bool {
+	kind, _, dotted := strings.Cut(name, ".")
+	if !dotted {
+		return slices.ContainsFunc(u.Variables, func(v JobVariable) bool { return v.Name == name })
+	}
+	return slices.Contains([]string{"trigger", "node", "end"}, kind) || slices.Contains(sessionVariables, name)
+}
+
+var sessionVariables = []string{"session.id", "session.day", "session.start", "session.trigger", "job.id"}
+
+// Passes reports whether the environment has a variable, by its name or in a value.
+func (c *JobCommand) Passes(variable string) bool {
+	for name, value := range c.Env {
+		if name == variable || slices.ContainsFunc(ParseJobText(value), func(p JobText) bool { return p.Variable == variable }) {
+			return true
+		}
+	}
+	return false
 }

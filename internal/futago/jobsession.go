@@ -39,6 +39,9 @@ type JobSession struct {
 	Kept []SessionRun `json:"kept,omitzero"`
 	// RunLimit is how many runs of all open sessions the managers' memory holds. 0 means the most that any may.
 	RunLimit int `json:"run_limit,omitzero"`
+	// SafeDefaults says that it follows the defaults of 0.9.0: every failure counts, sessions with equal
+	// inputs take turns, and values arrive as they are. Its unit was migrated to them.
+	SafeDefaults bool `json:"safe_defaults,omitzero" since:"9"`
 }
 
 // JobWork names a piece of work: one due time, file, event or start by hand of a unit.

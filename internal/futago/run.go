@@ -39,6 +39,8 @@ type RunBatch struct {
 	Order RunOrder `json:"order"`
 	// StartBefore is when an agent that asks for the start is too late.
 	StartBefore time.Time `json:"start_before"`
+	// Timeout is how long each run may last before the leader stops it. Jobs have their own.
+	Timeout Duration `json:"timeout,omitzero" since:"9"`
 	// OrderedAt and OrderedBy are filled in by the log.
 	OrderedAt time.Time `json:"ordered_at,omitzero"`
 	OrderedBy string    `json:"ordered_by,omitempty"`

@@ -8,6 +8,8 @@ type Trigger struct {
 	Name        string `json:"name"`
 	Description string `json:"description,omitempty"`
 	Disabled    bool   `json:"disabled,omitempty"`
+	// Paused says that an operator has disabled it, and not its definition. Setting the definition again keeps it disabled.
+	Paused bool `json:"paused,omitzero" since:"9"`
 	// Start is what it starts. In texts of the variables, {{trigger.NAME}} stands for what
 	// the trigger knows; jobs can name that, too.
 	Start JobStart `json:"start"`

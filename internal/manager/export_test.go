@@ -134,3 +134,6 @@ func (m *Manager) EndWithOutput(ctx context.Context, batch string, node futago.F
 	result := futago.RunResult{Run: batch + ":" + string(node), Facility: node, End: futago.RunNotStarted, Stdout: futago.Output{Size: uint64(len(text)), Tail: []byte(text)}}
 	return m.Orders().EndRun(ctx, futago.Agent{Name: string(node)}, result)
 }
+
+// TriggerRunner returns that of the manager whose orders these are, or nil unless it leads.
+func TriggerRunner(o agents.Runs) *triggerrunner.Runner { return o.(orders).m.triggerRunner() }

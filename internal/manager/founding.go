@@ -2,7 +2,9 @@ package manager
 
 import (
 	"context"
+	"errors"
 
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/catalog"
@@ -20,7 +22,10 @@ func (m *Manager) initialDocuments() (record.Batch, error) {
 	if err != nil {
 		return b, err
 	}
-	err = migrate.MarkDone(&b)
+	if name := sitezone.OfHost(); name != "" {
+		err = sitezone.Class.Put(&b, sitezone.SiteName, sitezone.Site{Name: sitezone.SiteName, TimeZone: name})
+	}
+	err = errors.Join(err, migrate.MarkDone(&b))
 	return b, err
 }
 

@@ -84,6 +84,7 @@ type Manager struct {
 	inverted      catalog.InvertedLimits
 	idleRules     catalog.IdleRules
 	listedTargets catalog.ListedTargets
+	jobMistakes   catalog.JobMistakes
 	origins       catalog.DoubtfulOrigins
 	budget        *catalog.Budget
 	secrets       catalog.Secrets

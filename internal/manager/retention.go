@@ -94,6 +94,7 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 	m.inverted.Report(ctx, s.replica, st)
 	m.idleRules.Report(ctx, s.replica, st)
 	m.listedTargets.Report(ctx, s.replica, st)
+	m.jobMistakes.Report(ctx, s.replica, st)
 	m.origins.Report(ctx, s.replica, st)
 	st.Budget = m.budget.Use(ctx, s.replica)
 	clusterfact.AdviseText(st, catalog.Exceeded(st.Budget)...)

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/cluster/member"
 	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/server/agents"
@@ -207,7 +208,7 @@ func TestTriggers_Misfire(t *testing.T) {
 
 // reportFile hands the leader's triggers a file, as an agent's report does.
 func reportFile(t *testing.T, o agents.Runs, f futago.FileFound) error {
-	runner := o.(orders).m.triggerRunner()
+	runner := manager.TriggerRunner(o)
 	if runner == nil {
 		return futago.Errorf(futago.CodeUnavailable, "it does not lead")
 	}

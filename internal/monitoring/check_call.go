@@ -44,7 +44,7 @@ var ErrTooManyCalls error = futago.Errorf(futago.CodeUnavailable, "this URL take
 type Call struct {
 	Period   futago.Duration `json:"period,omitempty" doc:"The time from one call to the next. Give this or cron."`
 	Cron     string          `json:"cron,omitempty" doc:"When the job starts, as in its crontab."`
-	TimeZone string          `json:"time_zone,omitempty" doc:"The time zone of cron. Default UTC."`
+	TimeZone string          `json:"time_zone,omitempty" doc:"The time zone of cron. Default: the site's."`
 	Grace    futago.Duration `json:"grace,omitempty" doc:"How late a call may be, and how long the job may run. Default 1h."`
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/insert"
 )
 
 const maxExpanded = 4 << 20
@@ -29,9 +30,10 @@ type Variables struct {
 	Node *futago.Node
 	// InURL puts an IPv6 node.address in brackets.
 	InURL bool
-	// Extra are further variables. Escape, if set, encodes them unless they are marked |raw.
-	Extra  map[string]string
-	Escape func(string) string
+	// Extra are further variables.
+	Extra map[string]string
+	// Syntax is what the values are encoded for, unless they are marked |raw.
+	Syntax insert.Syntax
 }
 
 // Expand fails if the node lacks a variable. Other unknown names are left as they are.
@@ -39,7 +41,8 @@ func (v Variables) Expand(text string) (string, error) {
 	if !strings.Contains(text, "{{") {
 		return text, nil
 	}
-	var out strings.Builder
+	var parts []insert.Part
+	size := 0
 	for _, p := range futago.ParseJobText(text) {
 		value, found := v.Extra[p.Variable]
 		switch {
@@ -53,15 +56,13 @@ func (v Variables) Expand(text string) (string, error) {
 			}
 		case !found:
 			value = "{{" + p.Variable + "}}"
-		case !p.Raw && v.Escape != nil:
-			value = v.Escape(value)
 		}
-		out.WriteString(value)
-		if out.Len() > maxExpanded {
+		parts = append(parts, insert.Part{Text: value, IsValue: found && !p.Raw})
+		if size += len(value); size > maxExpanded {
 			return "", invalidf("a text is longer than %d MiB with its variables filled in", maxExpanded>>20)
 		}
 	}
-	return out.String(), nil
+	return insert.Fill(v.Syntax, parts, insert.Encoding.Encode), nil
 }
 
 func (v Variables) ofNode(name string) (string, bool) {

@@ -157,11 +157,11 @@ type Calendars struct {
 // WatchCalendars views the calendars under the current time zone rules.
 func WatchCalendars() *View[*Calendars] {
 	return Watch(func(ctx context.Context, r *Replica, _ *Calendars) (*Calendars, error) {
-		stored, err := r.Store.Calendars(ctx)
+		stored, err := r.ZonedCalendars(ctx)
 		if err != nil {
 			return nil, err
 		}
 		compiled, err := calendar.Compile(stored)
 		return &Calendars{stored, compiled}, err
-	}, Class(resource.ClassCalendar), Class(tzdata.Releases.Class))
+	}, Class(resource.ClassCalendar), Class(tzdata.Releases.Class), SiteZone)
 }

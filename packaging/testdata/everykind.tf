@@ -93,6 +93,11 @@ resource "futago_tzdata_release" "z" {
   version = "2091a"
   zones   = "UEsFBgAAAAAAAAAAAAAAAAAAAAAAAA=="
 }
+resource "futago_site" "s" {
+  name      = "default"
+  time_zone = "Asia/Tokyo"
+}
+
 resource "futago_retention" "r" {
   name   = "default"
   events = { days = 401 }

@@ -110,7 +110,7 @@ func Run(ctx context.Context, l Line, command func(*kong.Context) error) int {
 	p, err := kong.New(l.Grammar, kong.Name("futago"), kong.Description(l.Description), l.Vars, l.onlyNamedCommand(),
 		kong.Writers(l.Out, l.Err), kong.Exit(func(n int) { printed = n }),
 		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(decodeDuration)),
-		kong.TypeMapper(reflect.TypeFor[map[string]string](), kong.MapperFunc(l.decodeAssignments)),
+		kong.TypeMapper(reflect.TypeFor[map[string]string](), kong.MapperFunc(decodeAssignment)),
 		kong.PostBuild(listInPlural), kong.Help(l.help), kong.ConfigureHelp(kong.HelpOptions{Compact: true, FlagsLast: true}))
 	if err != nil {
 		fmt.Fprintln(l.Err, "futago:", err)

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/site/service"
 )
@@ -28,4 +29,8 @@ func (v limited) Calendars(ctx context.Context) ([]futago.CalendarState, error) 
 
 func (v limited) CalendarMonth(ctx context.Context, name string, of futago.Date) ([]futago.CalendarDay, error) {
 	return v.next.CalendarMonth(ctx, name, of)
+}
+
+func (v limited) TimeZone(ctx context.Context) (sitezone.Zone, error) {
+	return v.next.TimeZone(ctx)
 }

@@ -129,10 +129,10 @@ func (v limited) LastExpired(ctx context.Context, unit futago.JobID) (futago.Ses
 	return v.next.LastExpired(ctx, unit)
 }
 
-func (v limited) SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, *futago.SessionJob)) error {
-	return v.next.SessionOutcomes(ctx, p, unit, func(of futago.JobID, whole *futago.SessionJob) {
+func (v limited) SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, uint64, *futago.SessionJob)) error {
+	return v.next.SessionOutcomes(ctx, p, unit, func(of futago.JobID, work uint64, whole *futago.SessionJob) {
 		if v.Reads("jobs") && v.Role.HasUnit(of) {
-			visit(of, whole)
+			visit(of, work, whole)
 		}
 	})
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -32,7 +31,7 @@ func reportRoutes(r routes) {
 		OperationID: "report-availability", Path: report.AvailabilityPath, Tags: []string{"monitoring"}, Summary: "Report availability",
 		Description: "Time is up, down, in maintenance or without data. A node is down while any of its monitors fails.",
 	}, rest.Reads("monitors"), func(ctx context.Context, monitors service.Monitors, in *availabilityInput) (none report.Availability, _ error) {
-		period, err := periodOf(in.When, r.Now())
+		period, err := periodOf(ctx, r, in.When)
 		if err != nil {
 			return none, err
 		}
@@ -46,7 +45,7 @@ func reportRoutes(r routes) {
 		OperationID: "report-jobs", Path: report.JobsPath, Tags: []string{"jobs"}, Summary: "Report the success and duration of job units",
 		Description: "It counts the sessions that started in the period.",
 	}, rest.Reads("jobs"), func(ctx context.Context, c rest.Caller, in *jobReportInput) (report.Jobs, error) {
-		period, err := periodOf(in.When, r.Now())
+		period, err := periodOf(ctx, r, in.When)
 		if err != nil {
 			return report.Jobs{}, err
 		}
@@ -54,12 +53,16 @@ func reportRoutes(r routes) {
 	})
 }
 
-func periodOf(w report.When, now time.Time) (report.Period, error) {
-	location, err := zone.Load(cmp.Or(w.TimeZone, "UTC"))
+func periodOf(ctx context.Context, r routes, w report.When) (report.Period, error) {
+	site, err := r.Caller(ctx).Calendars.TimeZone(ctx)
+	if err != nil {
+		return report.Period{}, err
+	}
+	location, err := zone.Load(cmp.Or(site.Or(w.TimeZone), "UTC"))
 	if err != nil {
 		return report.Period{}, futago.Errorf(futago.CodeInvalid, "query.time_zone: %q is unknown", w.TimeZone).WithAction("use an IANA name like Asia/Tokyo")
 	}
-	return report.ParsePeriod(w.Period, w.From, w.To, now.In(location))
+	return report.ParsePeriod(w.Period, w.From, w.To, r.Now().In(location))
 }
 
 // addReport serves a report as JSON and as CSV.

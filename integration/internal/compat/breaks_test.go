@@ -28,6 +28,7 @@ type deliberateBreak struct {
 // deliberateBreaks lists the breaks since the last release.
 var deliberateBreaks = []deliberateBreak{
 	{cli, []string{}, "the spellings that the manual did not show"},
+	{cli, []string{"futago job continue: removed", "futago jobs continue: removed", "futago session resume: removed", "futago sessions resume: removed"}, "Replace `job continue` and `session resume`"},
 }
 
 // wantOnlyDeliberate requires that the breaks that were found are exactly those that are listed.

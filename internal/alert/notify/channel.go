@@ -33,7 +33,7 @@ type Channel struct {
 	Timeout     futago.Duration `json:"timeout,omitempty" doc:"The time limit of one attempt. Default 30s."`
 	CA          string          `json:"ca,omitempty" doc:"PEM certificates to trust besides the system's."`
 	Language    string          `json:"language,omitzero" enum:"en,ja" doc:"The language of the default subject and text. Default en."`
-	TimeZone    string          `json:"time_zone,omitzero" doc:"The zone of the times in the text, such as Asia/Tokyo. Default: the manager's."`
+	TimeZone    string          `json:"time_zone,omitzero" doc:"The zone of the times in the text, such as Asia/Tokyo. Default: the site's."`
 	ConsoleURL  string          `json:"console_url,omitzero" doc:"The start of links. Default: the floating address, or the manager's own."`
 	Acknowledge bool            `json:"acknowledge,omitzero" doc:"Messages have a link with which any reader can acknowledge the alert, without a sign-in."`
 	LinkSerial  string          `json:"link_serial,omitzero" doc:"Set by Futago, so that revoked links stay invalid."`

@@ -19,7 +19,7 @@ type Webhook struct {
 	Endpoint
 	Preset     string          `json:"preset,omitempty" enum:"slack,teams,pagerduty,alertmanager,discord,telegram,mattermost,google-chat,ntfy,chatwork"`
 	RoutingKey resource.Secret `json:"routing_key,omitempty" doc:"PagerDuty's integration key."`
-	Body       string          `json:"body,omitempty" doc:"A JSON document whose strings are Go templates."`
+	Body       string          `json:"body,omitempty" doc:"A JSON document whose strings are Go templates, or a form or XML with that Content-Type in headers."`
 }
 
 const (
@@ -50,7 +50,7 @@ func (w *Webhook) validate() error {
 		return errors.New("body: cannot be combined with a preset")
 	case w.Body != "":
 		l, _ := new(Channel).compose(sample(""))
-		if _, err := l.renderJSON(w.Body); err != nil {
+		if _, err := w.renderBody(l); err != nil {
 			return fmt.Errorf("body: %w", err)
 		}
 	}
@@ -79,7 +79,11 @@ func (w *Webhook) send(ctx context.Context, _ *Sender, l *letter) error {
 	if w.Body == "" {
 		return post(ctx, w.Endpoint, l, l.Message)
 	}
-	return w.postRendered(ctx, l, w.Body)
+	body, err := w.renderBody(l)
+	if err != nil {
+		return &Failure{Err: err, Permanent: true}
+	}
+	return postBody(ctx, w.Endpoint, l, jsonType, body) // the headers may name another type
 }
 
 func (w *Webhook) postRendered(ctx context.Context, l *letter, body string) error {

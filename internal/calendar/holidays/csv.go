@@ -17,7 +17,9 @@ const maxPeriodDays = 366
 
 var (
 	// dateLike matches a cell that is meant as a date, so that its row is not a heading.
-	dateLike = lazy.MustCompile(`^(\d+[-/.]\d+[-/.]\d+|\d{8}$|\d\d?[-/.]\d\d?\.?$|\d+月\d+日|\d\d?(st|nd|rd|th|\.)?[- ]\pL+\.?([-, ]+\d+)?$|\pL+\.? \d\d?(st|nd|rd|th)?(,? \d+)?$)`)
+	dateLike = lazy.MustCompile(`^(\d+[-/.]\d+[-/.]\d+|\d{8}$|\d{5}$|\d\d?[-/.]\d\d?\.?$|\d+月\d+日|\d\d?(st|nd|rd|th|\.)?[- ]\pL+\.?([-, ]+\d+)?$|\pL+\.? \d\d?(st|nd|rd|th)?(,? \d+)?$)`)
+	// dateHeading matches the heading of the column that has the dates.
+	dateHeading = lazy.MustCompile(`(?i)^((holiday|start|first)[ _-]?)?(date|day|from|start)s?$|(日付|月日|開始日?|から)$`)
 	// endHeading matches the heading of the column that has a period's last day.
 	endHeading = lazy.MustCompile(`(?i)^((to|until|end|last)([ _-]?(date|day))?|終了日?|まで)$`)
 )
@@ -39,11 +41,15 @@ func (l *list) readCSV(text string) error {
 		for i, cell := range cells {
 			cells[i] = strings.TrimSpace(cell)
 		}
+		line, _ := r.FieldPos(0)
 		inHeadings = inHeadings && !slices.ContainsFunc(cells, isMeantAsDate)
 		if inHeadings {
 			endColumn = max(endColumn, slices.IndexFunc(cells, endHeading.MatchString))
+			inHeadings = !slices.ContainsFunc(cells, dateHeading.MatchString)
+			if inHeadings && strings.Join(cells, "") != "" {
+				l.Titles = append(l.Titles, line)
+			}
 		} else if err := l.addRow(cells, endColumn); err != nil {
-			line, _ := r.FieldPos(0)
 			return fmt.Errorf("line %d: %w", line, err)
 		}
 	}
@@ -77,7 +83,7 @@ func separator(text string) rune {
 }
 
 func parseDate(cell string) (time.Time, bool) {
-	for _, layout := range []string{"20060102", "2 Jan 2006", "2 January 2006", "2-Jan-2006", "Jan 2, 2006", "January 2, 2006"} {
+	for _, layout := range []string{"20060102", "2 Jan 2006", "2 January 2006", "2-Jan-2006", "Jan 2, 2006", "January 2, 2006", "Monday, January 2, 2006", "Monday, 2 January 2006"} {
 		if day, err := time.Parse(layout, cell); err == nil {
 			return day, true
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/teambition/rrule-go"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/lazy"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -23,17 +24,24 @@ const (
 	yearsAhead = 10
 )
 
-type list struct {
+// List is a calendar that operates on the holidays of a file.
+type List struct {
 	futago.Calendar
+	// Titles are the numbers of the lines that were skipped before the first holiday, except the headings.
+	Titles []int
+}
+
+type list struct {
+	List
 	dates, lastYear, lastListed int
 }
 
 // Read reads iCalendar, or CSV with a date or a period and a name in each row, such as
 // that of the Japanese Cabinet Office. The calendar ends with the last year that the file lists.
-func Read(file []byte, now time.Time) (futago.Calendar, error) {
+func Read(file []byte, now time.Time) (List, error) {
 	text, err := textfile.Decode(file)
 	if err != nil {
-		return futago.Calendar{}, err
+		return List{}, err
 	}
 	var l list
 	if strings.HasPrefix(strings.TrimSpace(text), "BEGIN:VCALENDAR") {
@@ -45,13 +53,13 @@ func Read(file []byte, now time.Time) (futago.Calendar, error) {
 		err = errors.New("the file has no holidays")
 	}
 	if err != nil {
-		return futago.Calendar{}, futago.Errorf(futago.CodeInvalid, "%v", err)
+		return List{}, futago.Errorf(futago.CodeInvalid, "%v", err)
 	}
 	if l.lastListed >= now.Year() { // movable holidays are known no further
 		l.lastYear = l.lastListed
 	}
 	l.Until = futago.DateOf(time.Date(l.lastYear, 12, 31, 0, 0, 0, 0, time.UTC))
-	return l.Calendar, nil
+	return l.List, nil
 }
 
 func (l *list) add(name string, first time.Time, length int) error {
@@ -74,7 +82,11 @@ func (l *list) add(name string, first time.Time, length int) error {
 	return nil
 }
 
+// trailingSpace matches the space at the end of a line that is not continued.
+var trailingSpace = lazy.MustCompile(`[ \t]+(\r?\n[^ \t])`)
+
 func (l *list) readICal(text string, year int) error {
+	text = trailingSpace().ReplaceAllString(text, "$1")
 	if !strings.HasSuffix(text, "END:VCALENDAR") {
 		return errors.New("the iCalendar file is cut off")
 	}

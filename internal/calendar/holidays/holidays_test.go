@@ -60,7 +60,7 @@ func TestLargestListCompiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.TimeZone = "UTC"
-	if _, err := calendar.Compile([]futago.Calendar{c}); err != nil {
+	if _, err := calendar.Compile([]futago.Calendar{c.Calendar}); err != nil {
 		t.Error(err)
 	}
 	_, err = holidays.Read([]byte(file+"2031-01-01,Holiday 0\n"), now)

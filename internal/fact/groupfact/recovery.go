@@ -23,6 +23,20 @@ var (
 
 // Stops that fail.
 var (
+	MoveUndone = fact.Declare(fact.Kind{
+		Code: "move-undone", Params: "host departure group",
+		English:        "{departure}, so it does not move, and starts on {@host} again",
+		Advice:         "correct the stop script, or run futago groups move {group} --force",
+		Japanese:       "{departure}。移動せず、{@host} で再び起動します",
+		JapaneseAdvice: "停止スクリプトを修正するか、futago groups move {group} --force を実行してください",
+	})
+	StopKeepsFailing = fact.Declare(fact.Kind{
+		Code: "stop-keeps-failing", Params: "host group",
+		English:        "it stays on {@host}, because its stop script failed in the last move",
+		Advice:         "correct the script and run futago groups clear {group}, or run futago groups move {group} --force",
+		Japanese:       "前回の移動で停止スクリプトが失敗したため、{@host} に留まります",
+		JapaneseAdvice: "スクリプトを修正して futago groups clear {group} を実行するか、futago groups move {group} --force を実行してください",
+	})
 	StopForced = fact.Declare(fact.Kind{
 		Code: "stop-forced", Params: "host cause",
 		English:  "its stop failed on {host} and was forced ({cause})",

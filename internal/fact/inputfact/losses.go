@@ -70,13 +70,6 @@ var (
 
 // What a change of a trigger does that its author may not expect.
 var (
-	EnablesTrigger = fact.Declare(fact.Kind{
-		Code: "enables-trigger", Params: "trigger",
-		English:        "this enables trigger {trigger} again",
-		Advice:         "to keep it off, give it disabled: true",
-		Japanese:       "トリガー {trigger} が再び有効になります",
-		JapaneseAdvice: "無効のままにするには disabled: true を指定してください",
-	})
 	CannotEnableAgain = fact.Declare(fact.Kind{
 		Code: "cannot-enable-again", Params: "role trigger unit",
 		English:        "role {role} cannot enable trigger {trigger} again, because it may not start unit {unit}",

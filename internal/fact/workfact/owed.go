@@ -50,7 +50,6 @@ var (
 // What a start or a continuation says first.
 var (
 	Continues  = declare("continues", "work runs kept", "continues work {work}[: runs {runs}][; keeps {kept}]", "作業 {work} を続行します[。実行: {runs}][。保持: {kept}]")
-	Repeats    = declare("repeats", "job session", "repeats work that is done: {job} has already succeeded in session {session}", "完了済みの作業を繰り返します。{job} はセッション {session} で成功済みです")
 	LeftOut    = declare("left-out", "", "left out: nothing is owed for this day", "この日に未完了の作業はないため除外します")
 	LeftWaived = declare("left-out-waived", "work", "left out: work {work} of this day was waived", "この日の作業 {work} は免除済みのため除外します")
 	OtherRun   = declare("other-run", "work run", "this is new work, although the day already has work {work} ({run})", "この日には作業 {work} ({run}) が既にありますが、新しい作業として実行します")

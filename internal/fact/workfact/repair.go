@@ -48,16 +48,20 @@ var (
 
 // What an operation gives up, or may do twice.
 var (
-	Piece        = declare("piece", "work unit day inputs", "{work} ({unit}, {day}[, {inputs}])", "{work} ({unit}、{day}[、{inputs}])")
-	GivesUp      = declare("gives-up", "count pieces more", "this gives up unfinished work ({count}): {pieces}[, and {more} more]", "未完了の作業 ({count} 件) を放棄します: {pieces}[、ほか {more} 件]")
-	GivesUpJobs  = declare("gives-up-jobs", "jobs count pieces more", "this gives up {jobs} in unfinished work ({count}): {pieces}[, and {more} more]", "未完了の作業 ({count} 件) の {jobs} を放棄します: {pieces}[、ほか {more} 件]")
-	RunsNewJobs  = declare("runs-new-jobs", "jobs", "a retry of that work runs the unit's new jobs: {jobs}", "その作業を再試行すると、ユニットの新しいジョブが実行されます: {jobs}")
-	WaivedPart   = declare("waived-part", "parent", "it is part of work {parent}, whose jobs that need it do not run; see futago job owed", "これは作業 {parent} の一部であり、これを必要とするジョブは実行されません。futago job owed を参照してください")
-	ForgetsDays  = declare("forgets-days", "unit", "a unit with another name does not know the days that {unit} has done, so --missing would repeat them", "別の名前のユニットは {unit} が完了した日を引き継がないため、--missing はそれらを再実行します")
-	FilesStay    = declare("files-stay", "count trigger unit pieces", "files that wait for trigger {trigger} ({count}) stay owed as long as unit {unit} exists: {pieces}", "トリガー {trigger} で待機中のファイル ({count} 件) は、ユニット {unit} が存在する限り未完了のまま残ります: {pieces}")
-	AloneTrigger = declare("alone-trigger", "trigger other unit", "alone on trigger {trigger} does not cover starts by trigger {other}; to prevent overlaps, set alone: true on unit {unit}", "トリガー {trigger} の alone はトリガー {other} による起動には適用されません。同時実行を防ぐには、ユニット {unit} に alone: true を設定してください")
-	AloneByHand  = declare("alone-by-hand", "trigger unit", "alone on trigger {trigger} does not cover this start, so both may run at once; to prevent that, set alone: true on unit {unit}", "トリガー {trigger} の alone はこの起動には適用されないため、同時に実行される可能性があります。防ぐには、ユニット {unit} に alone: true を設定してください")
-	AlsoPlanned  = declare("also-planned", "trigger day due", "trigger {trigger} will run business day {day} again at {due}; for another day, use --day", "トリガー {trigger} は {due} に業務日 {day} をもう一度実行します。別の日を実行するには --day を使ってください")
-	RepeatsDay   = declare("repeats-day", "day", "this repeats jobs that are done for business day {day}", "業務日 {day} の完了済みのジョブを再実行します")
-	EarlierOwed  = declare("earlier-owed", "day work", "business day {day} is still owed; to finish it, use futago job retry {work}", "業務日 {day} が未完了です。完了させるには futago job retry {work} を実行してください")
+	Piece       = declare("piece", "work unit day inputs", "{work} ({unit}, {day}[, {inputs}])", "{work} ({unit}、{day}[、{inputs}])")
+	GivesUp     = declare("gives-up", "count pieces more", "this gives up unfinished work ({count}): {pieces}[, and {more} more]", "未完了の作業 ({count} 件) を放棄します: {pieces}[、ほか {more} 件]")
+	GivesUpJobs = declare("gives-up-jobs", "jobs count pieces more", "this gives up {jobs} in unfinished work ({count}): {pieces}[, and {more} more]", "未完了の作業 ({count} 件) の {jobs} を放棄します: {pieces}[、ほか {more} 件]")
+	RunsNewJobs = declare("runs-new-jobs", "jobs", "a retry of that work runs the unit's new jobs: {jobs}", "その作業を再試行すると、ユニットの新しいジョブが実行されます: {jobs}")
+	WaivedPart  = declare("waived-part", "parent", "it is part of work {parent}, whose jobs that need it do not run; see futago job owed", "これは作業 {parent} の一部であり、これを必要とするジョブは実行されません。futago job owed を参照してください")
+	ForgetsDays = declare("forgets-days", "unit", "a unit with another name does not know the days that {unit} has done, so --missing would repeat them", "別の名前のユニットは {unit} が完了した日を引き継がないため、--missing はそれらを再実行します")
+	FilesStay   = declare("files-stay", "count trigger unit pieces", "files that wait for trigger {trigger} ({count}) stay owed as long as unit {unit} exists: {pieces}", "トリガー {trigger} で待機中のファイル ({count} 件) は、ユニット {unit} が存在する限り未完了のまま残ります: {pieces}")
+	NeedsFrom   = advise("needs-from", "jobs failed earlier work", "{jobs} ran after the failure of {failed}, and may have undone what that needs",
+		"use futago job retry {work} --from {earlier} to repeat {earlier} first, or --from {failed} if that is not needed",
+		"{failed} の失敗後に {jobs} が実行されたため、必要な準備が元に戻っている可能性があります",
+		"{earlier} からやり直すには futago job retry {work} --from {earlier} を、その必要がなければ --from {failed} を使ってください")
+	DayIsDone = advise("day-is-done", "day", "business day {day} has jobs that are done", "add --again to repeat them, or --missing to leave them out",
+		"業務日 {day} には完了済みのジョブがあります", "繰り返すには --again を、除外するには --missing を付けてください")
+	AlsoPlanned = declare("also-planned", "trigger day due", "trigger {trigger} will run business day {day} again at {due}; for another day, use --day", "トリガー {trigger} は {due} に業務日 {day} をもう一度実行します。別の日を実行するには --day を使ってください")
+	RepeatsDay  = declare("repeats-day", "day", "this repeats jobs that are done for business day {day}", "業務日 {day} の完了済みのジョブを再実行します")
+	EarlierOwed = declare("earlier-owed", "day work", "business day {day} is still owed; to finish it, use futago job retry {work}", "業務日 {day} が未完了です。完了させるには futago job retry {work} を実行してください")
 )

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource/yamljson"
 )
 
@@ -40,9 +39,6 @@ func TestDefinition(t *testing.T) {
 		}
 		if err := g.Validate(); (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %q", fields, err, want)
-		}
-		if want == "" && clusterversion.Needed(g) != 2 {
-			t.Errorf("%s is not gated by the cluster version", fields)
 		}
 	}
 }

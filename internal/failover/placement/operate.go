@@ -30,6 +30,7 @@ func Operate(g futago.Group, s futago.GroupState, w futago.GroupWord, by string,
 		why, err = stop(&s, by)
 	case futago.GroupVerbMove:
 		why, err = move(&g, &s, by, w.Host)
+		s.Forced = w.Force
 	case futago.GroupVerbClear:
 		why = groupfact.Cleared.New(by)
 		forget(&s, "")
@@ -55,7 +56,7 @@ func Operate(g futago.Group, s futago.GroupState, w futago.GroupWord, by string,
 
 // forget lets a group be tried again on a host, or on all.
 func forget(s *futago.GroupState, h futago.MemberID) {
-	s.Moves = 0
+	s.Moves, s.StopFails = 0, false
 	if h == "" {
 		s.Failed = nil
 		return

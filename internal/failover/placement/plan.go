@@ -245,7 +245,8 @@ func (p *planner) grant(g *futago.Group, s futago.GroupState, h futago.MemberID,
 	s.Host, s.Leaving, s.To, s.Within = h, false, "", futago.Duration(g.Within())
 	s.Lease = g.Lease
 	s.Exempt = p.irreplaceable(g, h)
-	s.Adopts = false
+	s.Adopts, s.Forced = false, false
+	s.StopFails = fact.Is(why, groupfact.MoveUndone)
 	s.Grant++
 	if s.Event == "" {
 		s.Event = futago.GroupStart
@@ -299,6 +300,10 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 	s.Exempt, s.ExemptionEnds = false, false
 	s.Adopts = s.Adopts && p.awaitsLostPeer()
 	s.Lapsed = p.lapsed(&s, !fact.Is(how, groupfact.LeaseRanOut, groupfact.LeaseEnded))
+	if p.undoesMove(&s, how) {
+		p.grant(g, s, from, groupfact.MoveUndone.New(from, how, g.Name))
+		return
+	}
 	h, why, _ := p.choose(g, &s, "")
 	for _, x := range g.HostList() {
 		if x != from && live(p.on(x, g.Name)) && p.well(x, p.now) {
@@ -335,6 +340,15 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 		return
 	}
 	p.step(s, groupfact.Stranded.New(how, why, cause))
+}
+
+// undoesMove reports whether a planned move ends on its own host, because a stop script has failed there.
+// The service may still run. A failover and a shutdown continue, because many such scripts fail for a dead service.
+func (p *planner) undoesMove(s *futago.GroupState, how *futago.Fact) bool {
+	isPlanned := s.Wanted && s.Event == futago.GroupStart && s.To != "" && s.To != s.Host
+	scriptFailed := fact.Is(how, groupfact.StopForced) && fact.Is(how.Cause, groupfact.ScriptFailed)
+	hostStays := p.well(s.Host, p.now) && !p.heard[s.Host].Leaving && !p.host(s.Host).Barred
+	return p.UndoesMoves && isPlanned && scriptFailed && hostStays && !s.Forced
 }
 
 // keep looks for a reason why a group must not stay where it is.
@@ -396,6 +410,10 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 
 // goes has a group leave its host for another one.
 func (p *planner) goes(s futago.GroupState, to futago.MemberID, e futago.GroupEvent, why *futago.Fact) {
+	if s.StopFails && e == futago.GroupStart && to != "" && to != s.Host {
+		p.problem(&futago.Group{Name: s.Group}, groupfact.StopKeepsFailing.New(s.Host, s.Group))
+		return
+	}
 	s.Leaving, s.To, s.Event = true, to, e
 	p.step(s, why)
 }

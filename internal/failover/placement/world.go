@@ -46,6 +46,9 @@ type World struct {
 	conditions   map[futago.MemberID]groupdef.Host
 	movesPerHour int
 
+	// UndoesMoves says that the log can record [futago.GroupState.StopFails].
+	UndoesMoves bool
+
 	takeover groupdef.Takeover // see SetTakeover
 
 	// See SetFenceVote.

@@ -18,13 +18,13 @@ type Addition struct {
 	On        string            `json:"on" doc:"The node or scope where it runs."`
 	Command   string            `json:"command" doc:"The command line."`
 	Cron      string            `json:"cron,omitempty" doc:"When it starts. Without it, there is no trigger."`
-	TimeZone  string            `json:"time_zone,omitempty" doc:"An IANA name. Default: UTC."`
+	TimeZone  string            `json:"time_zone,omitempty" doc:"An IANA name. Default: the site's."`
 	User      string            `json:"user,omitempty" doc:"The OS user. Default: the agent's."`
 	Timeout   futago.Duration   `json:"timeout,omitempty" doc:"Stop it after this long, as a failure."`
-	Shell     string            `json:"shell,omitempty" doc:"The interpreter. Default: /bin/sh."`
+	Shell     string            `json:"shell,omitempty" doc:"The interpreter. Default: bash, if the host has it."`
 	Directory string            `json:"directory,omitempty" doc:"The working directory."`
 	Env       map[string]string `json:"env,omitempty" doc:"Environment variables."`
-	IfBusy    string            `json:"if_busy,omitempty" enum:"skip,wait" doc:"What a due time does while the job still runs. Default: it is skipped with an alert."`
+	IfBusy    string            `json:"if_busy,omitempty" enum:"skip,wait" doc:"What a due time does while the job still runs. Default: it waits if every run counts, and is otherwise skipped."`
 }
 
 // Added is what has become of an [Addition].
@@ -44,7 +44,7 @@ func (a *Addition) Unit() futago.JobUnit {
 	if a.Name == job.ID {
 		job.ID = "command"
 	}
-	u := futago.JobUnit{Job: futago.Job{ID: a.Name, Jobs: []futago.Job{job}}, TimeZone: a.TimeZone, Alone: true}
+	u := futago.JobUnit{Job: futago.Job{ID: a.Name, Jobs: []futago.Job{job}}, TimeZone: a.TimeZone, Alone: a.IfBusy != ""}
 	if a.IfBusy != SkipIfBusy {
 		u.IfBusy = a.IfBusy
 	}

@@ -32,13 +32,19 @@ func stillOpen(s *futago.JobSession, open string) *futago.Error {
 }
 
 // admissible refuses a new session that can neither run nor wait for its turn.
-func (e *Engine) admissible(s *futago.JobSession) *futago.Error {
+func (e *Engine) admissible(next *session) *futago.Error {
+	s := &next.JobSession
 	if s.Work != nil && (s.Trigger.Kind == "manual" || s.Work.Continues) { // new work is never refused
 		if refused := e.otherAttempt(s); refused != nil {
 			return refused
 		}
 	}
-	if s.Unit.IfBusy == "" && !s.Alone && s.After == "" {
+	twin := next.twin()
+	if twin != "" && isImmediate(s) {
+		return futago.Errorf(futago.CodeConflict, "session %s of unit %q is still open, and has the same inputs", twin, s.Unit.ID).
+			WithAction("wait for that session or stop it, or set parallel on the unit")
+	}
+	if twin == "" && s.Unit.IfBusy == "" && !s.Alone && s.After == "" {
 		return e.overlap(s)
 	}
 	waiting := 0
@@ -112,18 +118,20 @@ func (s *session) callerMustWait() *futago.Error {
 	return refused.WithAction("use futago session resume %s, which waits, or try again later", id)
 }
 
-func (s *session) takesTurns() bool { return s.recovers() && (s.Unit.Alone || s.Alone) }
+func (s *session) takesTurns() bool {
+	return s.recovers() && (s.Unit.Alone || s.Alone || s.avoidsTwins())
+}
 
 func (s *session) hasTurn() bool { return !s.over() && s.jobs[0].State != futago.JobWaiting }
 
 // rival returns a session that keeps this one from beginning, or "".
 func (s *session) rival() (id string) {
 	for _, o := range s.e.sessions {
-		if o != s && o.Unit.ID == s.Unit.ID && o.hasTurn() && (s.Unit.Alone || s.sameTrigger(o)) {
+		if o != s && o.Unit.ID == s.Unit.ID && o.hasTurn() && (s.Unit.Alone || s.Alone && s.sameTrigger(o)) {
 			id = max(id, o.ID)
 		}
 	}
-	return id
+	return cmp.Or(id, s.twin())
 }
 
 // enqueueInTurn is enqueue, except that a session which runs alone waits for [Engine.takeTurns].
@@ -139,8 +147,13 @@ func (s *session) enqueueInTurn(i int) {
 func (e *Engine) takeTurns() {
 	slices.SortFunc(e.ready, func(a, b *session) int { return cmp.Or(a.StartedAt.Compare(b.StartedAt), cmp.Compare(a.ID, b.ID)) })
 	for _, s := range e.ready {
-		if s.jobs[0].State == futago.JobWaiting && s.holder(0) < 0 && s.rival() == "" {
+		if s.jobs[0].State != futago.JobWaiting || s.holder(0) >= 0 {
+			continue
+		}
+		if s.rival() == "" {
 			s.enqueue(0)
+		} else if twin := s.twin(); twin != "" {
+			e.awaited[twin] = true
 		}
 	}
 	e.ready = nil

@@ -99,7 +99,9 @@ func (s *session) result(i int) end {
 	worst := futago.JobNormal
 	decides := s.jobs[i].def.DecidedBy
 	for k := i + 1; k <= s.jobs[i].last; k = s.jobs[k].last + 1 {
-		if decides == nil && !s.jobs[k].inner || slices.Contains(decides, s.jobs[k].def.ID) {
+		isOwed := s.SafeDefaults && s.jobs[k].unfinished()
+		byDefault := decides == nil && (!s.jobs[k].inner || isOwed)
+		if byDefault || slices.Contains(decides, s.jobs[k].def.ID) {
 			worst = worse(worst, s.weight(k, seen))
 		}
 	}
@@ -124,6 +126,9 @@ func (s *session) weight(i int, seen []bool) futago.JobStatus {
 			worst = worse(worst, s.weight(k, seen))
 		}
 	})
+	for _, k := range j.finders {
+		worst = worse(worst, s.weight(k, seen))
+	}
 	return worst
 }
 

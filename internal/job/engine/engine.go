@@ -92,6 +92,7 @@ type Engine struct {
 	budget   int             // left for this input
 	deferred map[string]bool // sessions that may have deferred jobs
 	ready    []*session      // that begin unless another session of their unit runs
+	awaited  map[string]bool // sessions for which a twin waits
 	recalled []*session      // ended sessions that this input has loaded
 	// backdating says that this input is a result which an outage has held back.
 	backdating bool
@@ -109,7 +110,7 @@ type place struct {
 
 // New returns an engine without sessions.
 func New(w World) *Engine {
-	return &Engine{world: w, deferred: map[string]bool{}, sessions: map[string]*session{}, rooms: rooms{byName: map[string]*room{}}}
+	return &Engine{world: w, deferred: map[string]bool{}, awaited: map[string]bool{}, sessions: map[string]*session{}, rooms: rooms{byName: map[string]*room{}}}
 }
 
 // Load brings in a session from its stored parts: after a restart all that are open, and before
@@ -181,7 +182,7 @@ func (e *Engine) begin(start futago.JobSession) (*session, *futago.Error) {
 	if e.sessions[start.ID] != nil {
 		return nil, futago.Errorf(futago.CodeConflict, "session %q exists already", start.ID)
 	}
-	if refused := e.admissible(&start); refused != nil {
+	if refused := e.admissible(s); refused != nil {
 		if parent, i, n := e.find(start.Trigger.Run); parent != nil && parent.jobs[i].runs[n].Child == "" {
 			e.ended(&futago.RunResult{Run: start.Trigger.Run, End: futago.RunNotStarted, Detail: refused.Message})
 		}
@@ -326,6 +327,7 @@ func (e *Engine) settle() {
 			}
 		case len(e.rooms.opened) > 0:
 			e.admit()
+		case e.releaseTwins():
 		case len(e.ready) > 0:
 			e.takeTurns()
 		default:

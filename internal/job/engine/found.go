@@ -152,6 +152,9 @@ func (j *job) valuesSize(more map[string]string) (size int) {
 // foundValue returns what a variable's job has found for a node, which is "" for a job without one.
 // It fails if there is a value that cannot be used.
 func (s *session) foundValue(v *futago.JobVariable, node futago.FacilityID) (value string, ok bool, _ error) {
+	if v.Job != "" && s.isSpread(v) {
+		return s.ownValue(v, node)
+	}
 	key := found.Key(v, node)
 	for _, output := range s.outputsFor(v, node) {
 		if fault, unusable := output[found.Unusable(key)]; unusable {
@@ -224,7 +227,7 @@ func (s *session) undecidable(i int) (err error) {
 // differences says which variables have other values on some nodes of a job than the one that counts, or returns "".
 func (s *session) differences(i int) string {
 	j := &s.jobs[i]
-	if !s.keepsValuesWhole() || oneByOne(j.def) {
+	if !s.keepsValuesWhole() || oneByOne(j.def) || s.SafeDefaults {
 		return ""
 	}
 	var notes []string

@@ -64,6 +64,10 @@ func (s *session) begin(i int) {
 		s.conclude(i, end{reason: futago.JobSkipped, value: &j.def.IfSkipped, detail: fmt.Sprintf("calendar %s does not operate", c)})
 		return
 	}
+	if k := s.failedFinder(i); k >= 0 {
+		s.conclude(i, end{reason: futago.JobUnmet, value: j.def.IfUnmet, detail: fmt.Sprintf("it needs a value of job %s, which has not succeeded", s.jobs[k].Job)})
+		return
+	}
 	if err := s.undecidable(i); err != nil {
 		s.conclude(i, end{reason: futago.JobFailed, status: futago.JobAbnormal, value: new(-1), detail: err.Error()})
 		return

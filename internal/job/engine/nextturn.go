@@ -28,7 +28,8 @@ func (s *session) forNextTurn(i int, verb futago.JobVerb) bool {
 // ends as it did before, so that its net reports the failure.
 func (s *session) unmetAgain(i int) bool {
 	j := &s.jobs[i]
-	return j.State == futago.JobWaiting && j.Held && j.WasHeld && i > 0 && s.jobs[j.parent].open() && s.holder(j.parent) < 0 && s.verdict(i) == never
+	return j.State == futago.JobWaiting && j.Held && j.WasHeld && i > 0 && s.jobs[j.parent].open() && s.holder(j.parent) < 0 &&
+		(s.verdict(i) == never || s.failedFinder(i) >= 0)
 }
 
 // prepareTurn holds, skips or releases such a job. Nothing runs until the job waits again.

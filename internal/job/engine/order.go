@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"maps"
 	"strings"
+	"sync"
 
 	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/run/found"
 )
 
 // order orders runs of a job that have their places. Nodes for which the order is the
@@ -19,6 +21,7 @@ func (s *session) order(i int, runs []int) {
 	j := &s.jobs[i]
 	shared := map[bool]*Order{} // for Windows, and for all else
 	hasLeft := s.departures(i)
+	namesNode := sync.OnceValue(func() bool { return s.namesNode(j.def) })
 	for _, n := range runs {
 		r := &j.runs[n]
 		if hasLeft(r) {
@@ -44,7 +47,7 @@ func (s *session) order(i int, runs []int) {
 				s.fail(i, n, err)
 				continue
 			}
-			if o != nil && !s.namesNode(j.def) {
+			if o != nil && !namesNode() {
 				shared[windows] = o
 			}
 		}
@@ -82,6 +85,9 @@ func (s *session) newOrder(i int, node *futago.Node) (*Order, error) {
 		failed = cmp.Or(failed, err)
 		return out
 	})
+	if failed == nil && s.SafeDefaults {
+		failed = s.applySafeDefaults(i, node, &def)
+	}
 	if failed != nil {
 		return nil, failed
 	}
@@ -103,6 +109,7 @@ func (s *session) newOrder(i int, node *futago.Node) (*Order, error) {
 	switch {
 	case def.Run != nil:
 		o.Run = runOrder(def.Run, env)
+		o.Run.Strict = s.SafeDefaults && def.Run.IsStrict()
 	case def.Start != nil:
 		o.Start = def.Start
 	case def.Monitor != nil && s.runsMonitors():
@@ -150,6 +157,9 @@ func (s *session) taskOrder(i int, def *futago.Job) (*futago.RunOrder, error) {
 	if def.HTTP != nil {
 		o.KeepOutput = futago.MaxKeptOutput
 	}
+	if s.namesFoundFile(s.jobs[i].def) {
+		o.Env = map[string]string{found.LiteralPath: "1"}
+	}
 	if t := def.Transfer; t != nil && t.Step == futago.JobReceive {
 		if t.Sender = s.sender(def.When.Job); t.Sender == "" {
 			return nil, fmt.Errorf("job %s has sent nothing", def.When.Job)
@@ -174,7 +184,7 @@ func (s *session) namesNode(def *futago.Job) (yes bool) {
 	def.MapTexts(func(text string, _ bool) string {
 		for _, p := range futago.ParseJobText(text) {
 			v := s.declared(p.Variable)
-			yes = yes || strings.HasPrefix(p.Variable, "node.") || (v != nil && v.PerNode)
+			yes = yes || strings.HasPrefix(p.Variable, "node.") || (v != nil && s.variesByNode(v))
 		}
 		return text
 	})

@@ -29,12 +29,13 @@ type tester interface {
 type rig struct {
 	t tester
 	*engine.Engine
-	now     time.Time
-	version uint32 // of new sessions
-	nodes   []*futago.Node
-	scopes  map[futago.FacilityID][]futago.FacilityID
-	queues  map[string]int
-	outages outage.List
+	now          time.Time
+	version      uint32 // of new sessions
+	safeDefaults bool
+	nodes        []*futago.Node
+	scopes       map[futago.FacilityID][]futago.FacilityID
+	queues       map[string]int
+	outages      outage.List
 
 	sessions map[string]futago.JobSession
 	jobs     map[engine.JobKey]futago.SessionJob
@@ -188,6 +189,7 @@ func (r *rig) start(s futago.JobSession) (engine.Effects, error) {
 	r.t.Helper()
 	s.ID, s.StartedAt = cmp.Or(s.ID, fmt.Sprintf("s%d", len(r.sessions)+1)), r.now
 	s.ClusterVersion = cmp.Or(s.ClusterVersion, r.version)
+	s.SafeDefaults = r.safeDefaults
 	s, err := engine.Prepare(s, calendars)
 	if err != nil {
 		return engine.Effects{}, err

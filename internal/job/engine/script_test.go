@@ -26,6 +26,7 @@ var update = flag.Bool("update", false, "write what happens into the scripts of 
 //	start UNIT [JOB] [NAME=VALUE]...   a session: s1, s2, …
 //	plan UNIT [JOB] [NAME=VALUE]...
 //	version N                          of the sessions from here on
+//	defaults                           the sessions from here on have SafeDefaults
 //	wait DURATION
 //	outage DURATION                    a wait without a leader
 //	begins JOB@NODE[/SESSION]
@@ -122,6 +123,9 @@ func (s script) step(words []string) string {
 		}
 		out, err := s.start(js)
 		return show(out) + refusal(err)
+	case "defaults":
+		s.safeDefaults = true
+		return ""
 	case "version":
 		s.version = uint32(args[0][0] - '0')
 		return ""

@@ -11,11 +11,12 @@ import (
 // session is a tree of jobs under way.
 type session struct {
 	futago.JobSession
-	e     *Engine
-	jobs  []job // each before those within it; the first stands for the session
-	index map[futago.JobID]int
-	due   []int  // jobs to look at, ascending
-	links []link // to other sessions
+	e      *Engine
+	jobs   []job // each before those within it; the first stands for the session
+	index  map[futago.JobID]int
+	due    []int             // jobs to look at, ascending
+	links  []link            // to other sessions
+	inputs map[string]string // see distinctInputs
 }
 
 // job is one job of a session: its definition, its state, and what is derived from these.
@@ -28,7 +29,9 @@ type job struct {
 	last   int   // those within it are the ones after it, up to here
 	after  []int // jobs that may go on when this one is over
 	needs  []int // jobs whose output or end value it contains
-	inner  bool  // another job of its net depends on how it ends
+	// finders are those whose output it contains, if it needs their success.
+	finders []int
+	inner   bool // another job of its net depends on how it ends
 
 	turns   []int     // runs that come one after the other; nil when they are to be worked out
 	busy    int       // runs that are queued or under way; jobs of a net that have not ended
@@ -104,6 +107,11 @@ func (s *session) connect(i int) {
 	}
 	if i == 0 {
 		return
+	}
+	for _, id := range s.Unit.Finders(j.def) {
+		if k, ok := s.index[id]; ok && s.SafeDefaults {
+			j.finders = append(j.finders, k)
+		}
 	}
 	n := 0
 	j.def.When.Each(func(w *futago.JobCondition) {

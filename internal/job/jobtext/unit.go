@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -101,32 +102,87 @@ func Check(u *futago.JobUnit) (dates bool, err error) {
 	return dates, err
 }
 
-// FormatDates replaces each {{NAME|date:FORMAT}} in the session's own copy of its unit. A
-// format has only characters that are plain text everywhere.
+// FormatDates fills the session's values into the default values of its own copy of its unit, and replaces each
+// {{NAME|date:FORMAT}} there. A format has only characters that are plain text everywhere.
 func FormatDates(s *futago.JobSession) error {
 	home, err := zone.Load(cmp.Or(s.Unit.TimeZone, "UTC"))
 	if err != nil {
 		return err
 	}
-	values := map[string]string{"session.day": s.Day, "session.start": s.StartedAt.Format(time.RFC3339)}
+	f := filler{s, home, map[string]string{
+		"session.id": s.ID, "session.day": s.Day, "session.start": s.StartedAt.UTC().Format(time.RFC3339), "session.trigger": s.Trigger.Kind,
+	}}
 	for name, value := range s.Trigger.Values {
-		values["trigger."+name] = value
+		f.values["trigger."+name] = value
 	}
-	s.Unit.Job, err = mapTexts(s.Unit.Job, func(text string, _ bool) (string, error) {
-		for _, m := range filtered().FindAllStringSubmatch(text, -1) {
-			f := dateFilter().FindStringSubmatch(m[2])
-			if f == nil {
-				continue
-			}
-			t, ok := textfile.Time(cmp.Or(values[m[1]], s.Given[m[1]], *cmp.Or(variable(&s.Unit, m[1]).Value, new(""))), home)
-			if !ok {
-				return text, fmt.Errorf("variable %s is not a date", m[1])
-			}
-			days, _ := strconv.Atoi(f[1])
-			t = t.In(home).AddDate(0, 0, days)
-			text = strings.Replace(text, m[0], conversion().ReplaceAllStringFunc(f[2], func(c string) string { return t.Format(layouts[c]) }), 1)
-		}
-		return text, nil
-	})
+	if err := f.fillDefaults(); err != nil {
+		return err
+	}
+	s.Unit.Job, err = mapTexts(s.Unit.Job, func(text string, _ bool) (string, error) { return f.formatDates(text) })
 	return err
+}
+
+// filler has what is known when a session starts.
+type filler struct {
+	session *futago.JobSession
+	home    *time.Location
+	values  map[string]string
+}
+
+func (f filler) formatDates(text string) (string, error) {
+	s := f.session
+	for _, m := range filtered().FindAllStringSubmatch(text, -1) {
+		filter := dateFilter().FindStringSubmatch(m[2])
+		if filter == nil {
+			continue
+		}
+		t, ok := textfile.Time(cmp.Or(f.values[m[1]], s.Given[m[1]], *cmp.Or(variable(&s.Unit, m[1]).Value, new(""))), f.home)
+		if !ok {
+			return text, fmt.Errorf("variable %s is not a date", m[1])
+		}
+		days, _ := strconv.Atoi(filter[1])
+		t = t.In(f.home).AddDate(0, 0, days)
+		text = strings.Replace(text, m[0], conversion().ReplaceAllStringFunc(filter[2], func(c string) string { return t.Format(layouts[c]) }), 1)
+	}
+	return text, nil
+}
+
+// fillDefaults fills the values of the session and its trigger into the default values that are used.
+func (f filler) fillDefaults() error {
+	s := f.session
+	s.Unit.Variables = slices.Clone(s.Unit.Variables)
+	for i, v := range s.Unit.Variables {
+		value, given := s.Given[v.Name]
+		if !s.SafeDefaults || v.Value == nil || v.Type == futago.JobTypeSecret || !strings.Contains(*v.Value, "{{") || given && value != *v.Value {
+			continue
+		}
+		filled, err := f.fill(*v.Value)
+		if err != nil {
+			return futago.Errorf(futago.CodeInvalid, "variable %q: %v", v.Name, err)
+		}
+		s.Unit.Variables[i].Value = &filled
+		if given { // a form sends the default back
+			s.Given = maps.Clone(s.Given)
+			s.Given[v.Name] = filled
+		}
+	}
+	return nil
+}
+
+func (f filler) fill(text string) (string, error) {
+	text, err := f.formatDates(text)
+	var out strings.Builder
+	for _, p := range futago.ParseJobText(text) {
+		value, known := f.values[p.Variable]
+		switch {
+		case p.Variable == "":
+			value = p.Literal
+		case !known && strings.HasPrefix(p.Variable, "trigger."):
+			return "", fmt.Errorf("variable %s has no value", p.Variable)
+		case !known: // another program's template
+			value = "{{" + p.Variable + "}}"
+		}
+		out.WriteString(value)
+	}
+	return out.String(), err
 }

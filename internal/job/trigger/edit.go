@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
@@ -14,44 +14,60 @@ import (
 	"github.com/futago/futago/internal/resource/tzdata/zone"
 )
 
-// Warnings says what an operator may not expect of a schedule that is being set. before is the
-// trigger that it replaces, or nil.
-func (x *Trigger) Warnings(before *Trigger, u *futago.JobUnit, now time.Time) (list []string) {
+// Mistakes returns why a schedule would run its unit at the wrong time or for the wrong day.
+// written is the trigger without the site's zone, as is the unit.
+func (x *Trigger) Mistakes(written *futago.Trigger, u futago.JobUnit, site sitezone.Zone, now time.Time) (list []*futago.Fact) {
 	if x.schedule == nil || x.Disabled {
 		return nil
 	}
-	own := x.Zone()
-	name := cmp.Or(u.TimeZone, "UTC")
-	home, err := zone.Load(name)
-	if err == nil && slices.Contains(work.Uses(u), work.DayInput) {
-		for _, due := range x.Plan(now, now.AddDate(1, 0, 0), 366) {
-			day := due.In(home).Format(time.DateOnly)
-			if day != due.In(own).Format(time.DateOnly) {
-				list = append(list, fmt.Sprintf("its run at %s has the business day %s, because unit %s is in %s; give both the same time_zone", clock(due.In(own)), day, u.ID, name))
-				break
-			}
-		}
-	}
-	for _, f := range x.EarlyClocks(u, now) {
-		list = append(list, fact.Text(f))
-	}
-	if before == nil || before.schedule == nil || before.Disabled {
-		return list
-	}
-	year, month, day := now.In(own).Date()
-	midnight := time.Date(year, month, day, 0, 0, 0, 0, own)
-	was, next := before.Plan(midnight, midnight.AddDate(0, 0, 1), 2), x.Plan(midnight, midnight.AddDate(0, 0, 1), 2)
+	fallback := cmp.Or(string(site), "UTC")
+	namesNoZone := written.Schedule.TimeZone == "" && written.Schedule.Calendar == ""
 	switch {
-	case len(was) != 1 || len(next) != 1 || was[0].After(now) == next[0].After(now):
-	case next[0].After(now):
-		list = append(list, fmt.Sprintf("it was due at %s, and now runs again today; to prevent that, use futago trigger cancel %s next", clock(was[0]), x.Name))
-	default:
-		list = append(list, fmt.Sprintf("it no longer runs today, because %s has passed; to make that up, use futago jobs run %s --day %s --missing", clock(next[0]), u.ID, midnight.Format(time.DateOnly)))
+	case namesNoZone && u.TimeZone != "" && x.differsFrom(u.TimeZone, now, time.DateTime):
+		list = append(list, jobfact.ScheduleLacksZone.New(u.ID, u.TimeZone, fallback))
+	case u.TimeZone == "" && slices.Contains(work.Uses(&u), work.DayInput) && x.differsFrom(fallback, now, time.DateOnly):
+		list = append(list, jobfact.UnitLacksZone.New(u.ID, x.Zone().String(), fallback))
 	}
-	return list
+	u.TimeZone = site.Or(u.TimeZone)
+	return append(list, x.EarlyClocks(&u, now)...)
 }
 
-// EarlyClocks warns of the times of day in a unit that have always passed when the schedule starts
+// differsFrom reports whether a due time of the coming year reads otherwise in another zone.
+func (x *Trigger) differsFrom(name string, now time.Time, layout string) bool {
+	other, err := zone.Load(name)
+	return err == nil && slices.ContainsFunc(x.Plan(now, now.AddDate(1, 0, 0), 366), func(due time.Time) bool {
+		return due.In(other).Format(layout) != due.In(x.Zone()).Format(layout)
+	})
+}
+
+// CarryOver keeps today's one run from being repeated or lost by an edit of the schedule. It returns the change
+// of the plan and a note, or nil. lastDue is that of the trigger's last session, if it must not run twice a day.
+func (x *Trigger) CarryOver(before *Trigger, s futago.TriggerState, lastDue, now time.Time) (*batch.Change, *futago.Fact) {
+	if x.schedule == nil || x.Disabled || before.schedule == nil || before.Disabled {
+		return nil, nil
+	}
+	year, month, day := x.local(now).Date()
+	midnight := time.Date(year, month, day, 0, 0, 0, 0, x.Zone())
+	tomorrow := midnight.AddDate(0, 0, 1)
+	was, next := before.Plan(midnight, tomorrow, 2), x.Plan(midnight, tomorrow, 2)
+	if len(was) != 1 || len(next) != 1 || was[0].Equal(next[0]) || batch.IndexOf(s.Changes, next[0]) >= 0 {
+		return nil, nil
+	}
+	isToday := func(t time.Time) bool { return !t.Before(midnight) && t.Before(tomorrow) }
+	stillPlanned := slices.ContainsFunc(s.Changes, func(c batch.Change) bool { return moved(c) && !c.Done && !c.Cancel && isToday(c.Due) })
+	covered := stillPlanned || isToday(lastDue)
+	old := changeOf(s, was[0])
+	switch {
+	case covered && next[0].After(now):
+		return &batch.Change{Due: next[0].UTC(), At: next[0].UTC(), Cancel: true}, jobfact.BeginsTomorrow.New(x.Name)
+	case !covered && !next[0].After(now) && was[0].After(now) && !old.Cancel:
+		old.Due = next[0].UTC()
+		return &old, jobfact.KeepsToday.New(x.Name, clock(x.local(old.At)))
+	}
+	return nil, nil
+}
+
+// EarlyClocks finds the times of day in a unit that have always passed when the schedule starts
 // it in the afternoon or evening. They most likely mean the next morning.
 func (x *Trigger) EarlyClocks(u *futago.JobUnit, now time.Time) (list []*futago.Fact) {
 	home, err := zone.Load(cmp.Or(u.TimeZone, "UTC"))

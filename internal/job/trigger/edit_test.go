@@ -6,28 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/trigger"
 )
-
-func TestWarningsOfAnEdit(t *testing.T) {
-	at := func(hour int) *trigger.Trigger {
-		schedule := &futago.Schedule{Cron: fmt.Sprintf("0 %d * * *", hour), TimeZone: "America/New_York"}
-		x, err := trigger.New(futago.Trigger{Name: "t", Start: futago.JobStart{Unit: "u"}, Schedule: schedule}, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return x
-	}
-	u := &futago.JobUnit{Job: futago.Job{ID: "u", Run: &futago.JobCommand{Command: "x {{session.day}}"}}}
-	noon := time.Date(2027, 1, 4, 17, 0, 0, 0, time.UTC)
-	for hours, want := range map[[2]int]string{{9, 10}: "", {9, 14}: "again today", {14, 9}: "no longer runs today", {14, 22}: "business day 2027-01-05"} {
-		got := at(hours[1]).Warnings(at(hours[0]), u, noon)
-		if len(got) != min(len(want), 1) || !strings.Contains(fmt.Sprint(got), want) {
-			t.Errorf("%v: got %q, want %q", hours, got, want)
-		}
-	}
-}
 
 func TestEarlyClocks(t *testing.T) {
 	u := &futago.JobUnit{TimeZone: "Asia/Tokyo", Job: futago.Job{
@@ -41,11 +24,59 @@ func TestEarlyClocks(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got []string
-		for _, text := range x.Warnings(nil, u, time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC)) {
-			got = append(got, text[strings.LastIndex(text, " ")+1:])
+		for _, f := range x.EarlyClocks(u, time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC)) {
+			got = append(got, fmt.Sprint(f.Args["next"]))
 		}
 		if strings.Join(got, " ") != want {
 			t.Errorf("%s: got the advice %q, want %q", cron, got, want)
+		}
+	}
+}
+
+func daily(t *testing.T, hour int, zone string) *trigger.Trigger {
+	t.Helper()
+	schedule := &futago.Schedule{Cron: fmt.Sprintf("0 %d * * *", hour), TimeZone: zone}
+	x, err := trigger.New(futago.Trigger{Name: "t", Start: futago.JobStart{Unit: "u"}, Schedule: schedule}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return x
+}
+
+func TestEditKeepsOneRunToday(t *testing.T) {
+	at := func(hour int) time.Time { return time.Date(2027, 1, 4, hour, 0, 0, 0, time.UTC) }
+	carry := func(from, to int, last time.Time) *batch.Change {
+		c, _ := daily(t, to, "UTC").CarryOver(daily(t, from, "UTC"), futago.TriggerState{}, last, at(12))
+		return c
+	}
+	if c := carry(9, 14, at(9)); c == nil || !c.Cancel || !c.Due.Equal(at(14)) {
+		t.Errorf("a run that was done is repeated: %+v", c)
+	}
+	if c := carry(14, 9, at(-10)); c == nil || c.Cancel || !c.At.Equal(at(14)) {
+		t.Errorf("a run that was to come is lost: %+v", c)
+	}
+	if done, toCome := carry(9, 10, at(9)), carry(14, 22, at(-10)); done != nil || toCome != nil {
+		t.Errorf("edits that keep one run change the plan: %+v, %+v", done, toCome)
+	}
+}
+
+func TestZonesThatDisagree(t *testing.T) {
+	for _, c := range []struct {
+		schedule, unit string
+		site           sitezone.Zone
+		refused        bool
+	}{
+		{"", "Asia/Tokyo", "", true},
+		{"", "Asia/Tokyo", "Asia/Tokyo", false},
+		{"Asia/Tokyo", "", "", true},
+		{"Asia/Tokyo", "", "Asia/Tokyo", false},
+		{"", "", "Asia/Tokyo", false},
+	} {
+		u := futago.JobUnit{TimeZone: c.unit, Job: futago.Job{ID: "u", Run: &futago.JobCommand{Command: "x {{session.day}}"}}}
+		written := &futago.Trigger{Schedule: &futago.Schedule{TimeZone: c.schedule}}
+		got := daily(t, 2, c.site.Or(c.schedule)).Mistakes(written, u, c.site, time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC))
+		if (len(got) > 0) != c.refused {
+			t.Errorf("%+v: got %v", c, got)
 		}
 	}
 }

@@ -34,16 +34,39 @@ func (r *Record) noteRanAfter(a *attempt) {
 	}
 }
 
-// Caution names the jobs that ran after the failure, which a retry does not repeat. It returns nil if there are none.
-func (r *Record) Caution() *futago.Fact {
-	standing := slices.DeleteFunc(slices.Clone(r.RanAfter), func(id futago.JobID) bool {
+// StandingCleanups returns the jobs that ran after the failure, and that do not declare what they undo.
+func (r *Record) StandingCleanups() []futago.JobID {
+	return slices.DeleteFunc(slices.Clone(r.RanAfter), func(id futago.JobID) bool {
 		j := r.Job(id)
 		return j == nil || j.State != Done
 	})
+}
+
+// Caution names them. It returns nil if there are none.
+func (r *Record) Caution() *futago.Fact {
+	standing := r.StandingCleanups()
 	if len(standing) == 0 {
 		return nil
 	}
 	return workfact.RanAfter.New(Names(standing))
+}
+
+// Predecessor returns a job of the same unit that a job, or a net around it, waits for, or "".
+func Predecessor(u *futago.JobUnit, id futago.JobID) (earlier futago.JobID) {
+	batch.First(&u.Job, func(j *futago.Job) bool {
+		if batch.Find(j, id) == nil {
+			return false
+		}
+		waitsFor := u.Finders(j)
+		j.When.Each(func(w *futago.JobCondition) {
+			if w.Unit == "" {
+				waitsFor = append(waitsFor, w.Job)
+			}
+		})
+		earlier = cmp.Or(append(waitsFor, earlier)...) // the innermost counts
+		return false
+	})
+	return earlier
 }
 
 // LostFiles reports whether the record stands for whatever files arrived between a backup and its restore.
@@ -194,14 +217,6 @@ func Repairable(list []UnfinishedWork) []UnfinishedWork {
 // is the latest piece with each set of inputs.
 func ToRetry(list []UnfinishedWork) []UnfinishedWork {
 	return latestOfEach(list, "failed", "missed", "unknown", "running", "stuck")
-}
-
-// ToContinue is [ToRetry] for only the work that can run.
-func ToContinue(list []UnfinishedWork, unknown bool) []UnfinishedWork {
-	if unknown {
-		return latestOfEach(list, "failed", "missed", "unknown")
-	}
-	return latestOfEach(list, "failed", "missed")
 }
 
 func latestOfEach(list []UnfinishedWork, states ...string) (selected []UnfinishedWork) {

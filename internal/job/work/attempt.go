@@ -1,6 +1,7 @@
 package work
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/futago/futago/internal/futago"
@@ -130,8 +131,24 @@ func (a *attempt) blockerOf(j *job) futago.JobID {
 				j.blocker = a.failureBehind(c.Job)
 			}
 		})
+		j.blocker = cmp.Or(j.blocker, a.failedFinder(j))
 	}
 	return j.blocker
+}
+
+// failedFinder returns the job to blame if one lacks the success of a job whose value it uses, or "".
+func (a *attempt) failedFinder(j *job) (blocker futago.JobID) {
+	if !a.Start.SafeDefaults {
+		return ""
+	}
+	for _, id := range a.Start.Unit.Finders(j.def) {
+		isNamed := false
+		j.def.When.Each(func(c *futago.JobCondition) { isNamed = isNamed || c.Job == id && c.Unit == "" })
+		if finder := a.byID[id]; finder != nil && !isNamed && finder.Status != futago.JobWarning {
+			blocker = cmp.Or(blocker, a.failureBehind(id))
+		}
+	}
+	return blocker
 }
 
 // failureBehind returns the job to blame if one has not ended normal, or "".

@@ -14,6 +14,8 @@ type Repair struct {
 	NewFileRule bool
 	// Repeats says that jobs run again which are done: from a job on, or because a clean-up has undone them.
 	Repeats bool
+	// Ended says that the latest session has ended, and stays in the history as it is.
+	Ended bool
 }
 
 // Reason is why a repair needs a session of its own.
@@ -21,12 +23,13 @@ type Reason string
 
 // The reasons.
 const (
-	InLatest    Reason = ""
-	NoSession   Reason = "the latest session cannot run what is owed"
-	LostHistory Reason = "the latest session does not know what a lost history has done"
-	OtherUnit   Reason = "a session keeps the definition that it began with"
-	OtherStart  Reason = "only the start of a session records its values and its file rule"
-	RepeatsAJob Reason = "a session keeps what has succeeded in it"
+	InLatest     Reason = ""
+	NoSession    Reason = "the latest session cannot run what is owed"
+	LostHistory  Reason = "the latest session does not know what a lost history has done"
+	OtherUnit    Reason = "a session keeps the definition that it began with"
+	OtherStart   Reason = "only the start of a session records its values and its file rule"
+	RepeatsAJob  Reason = "a session keeps what has succeeded in it"
+	EndedAttempt Reason = "an attempt that has ended stays in the history"
 )
 
 // NeedsSession returns why a repair starts a new session, or [InLatest]. The earlier rule wins.
@@ -42,6 +45,8 @@ func (r Repair) NeedsSession() Reason {
 		return OtherStart
 	case r.Repeats:
 		return RepeatsAJob
+	case r.Ended:
+		return EndedAttempt
 	}
 	return InLatest
 }

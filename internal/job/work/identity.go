@@ -80,6 +80,13 @@ func Uses(u *futago.JobUnit) []string {
 		})
 		return false
 	})
+	for _, v := range u.Variables {
+		if v.Value != nil && builtInInput.MatchString(*v.Value) && !slices.Contains(LogNames(u), v.Name) {
+			for _, m := range builtInInput.FindAllStringSubmatch(*v.Value, -1) {
+				used[m[1]] = true
+			}
+		}
+	}
 	return slices.Sorted(maps.Keys(used))
 }
 
@@ -120,6 +127,14 @@ func Inputs(s *futago.JobSession) map[string]string {
 		delete(values, name)
 	}
 	return values
+}
+
+// DistinctInputs returns the inputs that let two sessions of a unit run side by side. Their day and due time are not among them.
+func DistinctInputs(s *futago.JobSession) map[string]string {
+	if s.Work == nil {
+		return chosen(inputs(s, nil))
+	}
+	return chosen(Inputs(s))
 }
 
 func inputs(s *futago.JobSession, uses []string) map[string]string {

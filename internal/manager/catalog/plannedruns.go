@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/trigger"
@@ -69,13 +70,14 @@ func (x *aftermath) findPlannedRuns(ctx context.Context) error {
 // A disabled trigger keeps them for when it is enabled again.
 func changedRuns(ctx context.Context, r record.Reader, state futago.TriggerState, now time.Time) (runs []futago.PlannedStart, _ error) {
 	t, exists, errTrigger := kinds.Triggers.Records().Get(ctx, r, state.Trigger)
-	stored, errCalendars := kinds.Calendars.All(ctx, r)
-	if err := cmp.Or(errTrigger, errCalendars); err != nil || !exists {
+	stored, errCalendars := sitezone.Calendars(ctx, r)
+	site, errSite := sitezone.Read(ctx, r)
+	if err := cmp.Or(errTrigger, errCalendars, errSite); err != nil || !exists {
 		return nil, err
 	}
 	t.Disabled = false
 	calendars, _ := calendar.Compile(stored) // a trigger that needs an invalid one is invalid
-	compiled, err := trigger.New(t, calendars)
+	compiled, err := trigger.New(site.Trigger(t), calendars)
 	if err != nil {
 		return nil, nil //nolint:nilerr // an invalid trigger has no runs
 	}

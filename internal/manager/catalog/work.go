@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/futago"
 	workledger "github.com/futago/futago/internal/job/server/ledger"
@@ -19,10 +18,8 @@ import (
 	"github.com/futago/futago/internal/site/kinds"
 )
 
-// warningsOfTriggers names the triggers that a change enables again without saying so, or that watch another's files.
+// warningsOfTriggers names the triggers that a change adds, and that watch another's files.
 func (e Editor) warningsOfTriggers(ctx context.Context, writes []record.Doc) (notes []string, _ error) {
-	request := resource.RequestOf(ctx)
-	namesItsFields := request.Merged && !request.Declarative
 	for _, w := range writes {
 		if w.Class != kinds.Triggers.Class || w.Value == nil {
 			continue
@@ -31,7 +28,7 @@ func (e Editor) warningsOfTriggers(ctx context.Context, writes []record.Doc) (no
 		if err := json.Unmarshal(w.Value, &next); err != nil {
 			return nil, err
 		}
-		old, err := e.Replica.Store.Trigger(ctx, w.Name)
+		_, err := e.Replica.Store.Trigger(ctx, w.Name)
 		if futago.CodeOf(err) == futago.CodeNotFound {
 			var twins []string
 			twins, err = e.twinsOf(ctx, &next)
@@ -39,9 +36,6 @@ func (e Editor) warningsOfTriggers(ctx context.Context, writes []record.Doc) (no
 		}
 		if err != nil {
 			return nil, err
-		}
-		if old.Disabled && !next.Disabled && !namesItsFields {
-			notes = append(notes, fact.Text(inputfact.EnablesTrigger.New(w.Name)))
 		}
 	}
 	return notes, nil

@@ -3,6 +3,7 @@ package migrate
 import (
 	"github.com/futago/futago/internal/alert/server/alerting"
 	"github.com/futago/futago/internal/job/server/jobalerts"
+	"github.com/futago/futago/internal/job/server/scheduler"
 	"github.com/futago/futago/internal/job/server/triggerrunner"
 	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring/server/monitors"
@@ -17,6 +18,7 @@ var Steps = []task.Migration{
 	catalog.RecordOrigins,
 	alerting.CompleteAlerts,
 	monitors.CompleteProblems,
+	monitors.KeepEncodedValues,
 
 	// Up to cluster version 8: jobs and the cluster.
 	task.SplitReportCursor,
@@ -25,4 +27,5 @@ var Steps = []task.Migration{
 	triggerrunner.ForgetBacklogs,
 
 	// Cluster version 9.
+	scheduler.KeepCourse,
 }

@@ -42,6 +42,7 @@ import (
 	"github.com/futago/futago/internal/recovery/server/takeover"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/server/remote"
+	"github.com/futago/futago/internal/run/server/timeouts"
 	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/internal/task"
 )
@@ -240,6 +241,7 @@ func (t *Term) tasks() []func(context.Context) {
 		env.Unless(safemode.Compaction, history.Settler{Env: env}.Run),
 		forwarding.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Gate: &t.forwarding, Dial: h.Dial}.Run,
 		t.Remote.Run,
+		timeouts.Runner{Env: env}.Run,
 		t.Alerts.Run,
 		rules.Runner{Env: env, Sink: t.Alerts, Ended: t.Alerts.TakeEndedRules, Polls: t.Monitors}.Run,
 		coordinator.Alerts{Env: env, Sink: t.Alerts, Coordinator: t.Groups, Outages: t.Outages}.Run,

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -17,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/text/compiled"
+	"github.com/futago/futago/internal/text/insert"
 	"github.com/futago/futago/internal/text/webpage"
 	httpprobe "github.com/futago/futago/probes/http"
 )
@@ -126,8 +126,6 @@ func basicAuth(l monitoring.Login) http.Header {
 	return r.Header
 }
 
-func escape(s string) string { return strings.ReplaceAll(url.QueryEscape(s), "+", "%20") }
-
 // urlMasker masks the variables of a URL, such as captured tokens.
 func urlMasker(values map[string]string, template string) *runoutput.Masker {
 	var secrets []string
@@ -139,7 +137,7 @@ func urlMasker(values map[string]string, template string) *runoutput.Masker {
 
 // site names the server that the step asks.
 func (s httpStep) site(vars monitoring.Variables) string {
-	vars.InURL, vars.Escape = true, escape
+	vars.InURL, vars.Syntax = true, insert.URL
 	address, _ := vars.Expand(s.URL) // run reports the error
 	return urlMasker(vars.Extra, s.URL).Text(siteOf(address))
 }
@@ -217,17 +215,9 @@ func (s httpStep) prepare(vars monitoring.Variables, r *httpprobe.Request) (addr
 	for name, value := range s.Headers {
 		r.Header.Set(name, expand(value))
 	}
-	switch kind := r.Header.Get("Content-Type"); {
-	case strings.HasPrefix(kind, form):
-		vars.Escape = escape
-	case strings.Contains(kind, "json"):
-		vars.Escape = func(s string) string {
-			quoted, _ := json.Marshal(s) // strings always encode
-			return string(quoted[1 : len(quoted)-1])
-		}
-	}
+	vars.Syntax = insert.OfBody(s.Headers, s.Body)
 	r.Body = expand(s.Body)
-	vars.InURL, vars.Escape = true, escape
+	vars.InURL, vars.Syntax = true, insert.URL
 	address = expand(s.URL)
 	return address, err
 }

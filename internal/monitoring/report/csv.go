@@ -29,9 +29,10 @@ func (j Jobs) CSV() []byte {
 		rows[i] = []string{
 			textfile.Protect(string(r.Unit)), strconv.Itoa(r.Sessions), strconv.Itoa(r.Succeeded), strconv.Itoa(r.Warned), strconv.Itoa(r.Failed),
 			strconv.Itoa(r.NotRun), strconv.Itoa(r.Open), Decimal(r.Success), Decimal(r.Median), Decimal(r.Longest),
+			strconv.Itoa(r.AtOnce), strconv.Itoa(r.Repaired), strconv.Itoa(r.NotRepaired),
 		}
 	}
-	return j.file("unit,sessions,succeeded,warned,failed,not_run,open,success_percent,median_seconds,longest_seconds", rows)
+	return j.file("unit,sessions,succeeded,warned,failed,not_run,open,success_percent,median_seconds,longest_seconds,at_once,repaired,not_repaired", rows)
 }
 
 // file adds the period to each row. Excel needs the byte order mark to read UTF-8.

@@ -32,6 +32,10 @@ type UnitRow struct {
 	Median    *float64     `json:"median_seconds,omitempty" doc:"Of the sessions that succeeded."`
 	Longest   *float64     `json:"longest_seconds,omitempty" doc:"Of the sessions that succeeded."`
 
+	AtOnce      int `json:"at_once" doc:"Pieces of work that succeeded at their first attempt. This and the next two count only stored sessions."`
+	Repaired    int `json:"repaired" doc:"Pieces of work that failed, and succeeded in a later attempt of the period."`
+	NotRepaired int `json:"not_repaired" doc:"Pieces of work that failed, and did not."`
+
 	seconds []float64
 	longest time.Duration
 }
@@ -44,7 +48,7 @@ type JobSource interface {
 
 // Work knows the results of stored and expired sessions, and the starts that were missed. It is nil for a server that keeps no records of work.
 type Work interface {
-	SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, *futago.SessionJob)) error
+	SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, uint64, *futago.SessionJob)) error
 	UnfinishedWork(ctx context.Context, unit futago.JobID) ([]work.UnfinishedWork, error)
 	PastDays(ctx context.Context, p futago.Period, visit func(*work.Day)) ([]futago.Period, error)
 }
@@ -76,7 +80,11 @@ func JobResults(ctx context.Context, source JobSource, owing Work, p Period, uni
 			rows[u.ID] = UnitRow{}
 		}
 	}
-	count := func(of futago.JobID, whole *futago.SessionJob) { rows[of] = rows[of].with(whole) }
+	pieces := pieces{}
+	count := func(of futago.JobID, work uint64, whole *futago.SessionJob) {
+		rows[of] = rows[of].with(whole)
+		pieces.add(of, work, whole)
+	}
 	switch {
 	case err != nil:
 	case owing != nil:
@@ -100,6 +108,7 @@ func JobResults(ctx context.Context, source JobSource, owing Work, p Period, uni
 	out := Jobs{p, []UnitRow{}, gap}
 	for id, r := range rows {
 		r.Unit = id
+		pieces.count(&r)
 		if r.Succeeded+r.Warned+r.Failed > 0 {
 			r.Success = share(int64(r.Succeeded), int64(r.Succeeded+r.Warned+r.Failed))
 		}
@@ -114,13 +123,13 @@ func JobResults(ctx context.Context, source JobSource, owing Work, p Period, uni
 }
 
 // listOutcomes is the slower [Work.SessionOutcomes] of a server without one.
-func listOutcomes(ctx context.Context, source JobSource, p Period, unit futago.JobID, visit func(futago.JobID, *futago.SessionJob)) error {
+func listOutcomes(ctx context.Context, source JobSource, p Period, unit futago.JobID, visit func(futago.JobID, uint64, *futago.SessionJob)) error {
 	for q := (futago.SessionQuery{Unit: unit, From: p.From, To: p.To, Limit: futago.MaxPage}); ; {
 		page, err := source.Sessions(ctx, q)
 		for i := range page.Sessions {
 			s := &page.Sessions[i]
 			if !s.StartedAt.Before(p.From) {
-				visit(s.Unit, &s.Whole)
+				visit(s.Unit, s.Number, &s.Whole)
 			}
 		}
 		if err != nil || page.Next == 0 {
@@ -175,4 +184,37 @@ func (r UnitRow) plus(t work.Tally) UnitRow {
 		r.seconds = append(r.seconds, t.Total.Seconds()/float64(t.Succeeded))
 	}
 	return r
+}
+
+// pieces has what the attempts at each piece of work came to, by unit.
+type pieces map[futago.JobID]map[uint64]attempts
+
+type attempts struct{ failed, succeeded bool }
+
+func (p pieces) add(unit futago.JobID, id uint64, whole *futago.SessionJob) {
+	if whole.State != futago.JobEnded {
+		return
+	}
+	if p[unit] == nil {
+		p[unit] = map[uint64]attempts{}
+	}
+	var t work.Tally
+	t.Count(whole)
+	a := p[unit][id]
+	a.failed = a.failed || t.Failed > 0 || !whole.RetriedAt.IsZero()
+	a.succeeded = a.succeeded || t.Succeeded+t.Warned > 0
+	p[unit][id] = a
+}
+
+func (p pieces) count(r *UnitRow) {
+	for _, a := range p[r.Unit] {
+		switch {
+		case a.failed && a.succeeded:
+			r.Repaired++
+		case a.failed:
+			r.NotRepaired++
+		case a.succeeded:
+			r.AtOnce++
+		}
+	}
 }

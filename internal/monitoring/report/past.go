@@ -9,11 +9,11 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/resource"
 )
 
 // past is the configuration as it was during a period.
@@ -68,7 +68,7 @@ func (list paces) reach() time.Duration {
 func loadPast(ctx context.Context, r record.Reader, period span) (*past, error) {
 	monitors, errMonitors := monitoring.Monitors.All(ctx, r)
 	silences, errSilences := alert.Silences.All(ctx, r)
-	stored, errCalendars := record.Class[futago.Calendar](resource.ClassCalendar).Scan(ctx, r, record.Range{})
+	stored, errCalendars := sitezone.Calendars(ctx, r)
 	calendars, err := calendar.Compile(stored)
 	if err = cmp.Or(errMonitors, errSilences, errCalendars, err); err != nil {
 		return nil, err

@@ -32,7 +32,7 @@ type When struct {
 	Period   string `query:"period" maxLength:"40" doc:"today, yesterday, this-month, last-month, a month like 2026-11, a date, or a duration like 7d. Default 30d."`
 	From     string `query:"from" maxLength:"40" doc:"A date or time, instead of period."`
 	To       string `query:"to" maxLength:"40" doc:"A time, or the last date. Default: now."`
-	TimeZone string `query:"time_zone" maxLength:"64" doc:"The IANA zone of dates and months. Default UTC."`
+	TimeZone string `query:"time_zone" maxLength:"64" doc:"The IANA zone of dates and months. Default: the site's."`
 }
 
 // ParsePeriod reads either a named period or its two ends, in the zone of now. The default is

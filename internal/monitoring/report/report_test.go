@@ -79,7 +79,7 @@ func (s sessions) Sessions(_ context.Context, q futago.SessionQuery) (futago.Ses
 
 type owing struct{}
 
-func (owing) SessionOutcomes(context.Context, futago.Period, futago.JobID, func(futago.JobID, *futago.SessionJob)) error {
+func (owing) SessionOutcomes(context.Context, futago.Period, futago.JobID, func(futago.JobID, uint64, *futago.SessionJob)) error {
 	return nil
 }
 
@@ -112,9 +112,23 @@ func TestOnlySessionsThatRanSucceed(t *testing.T) {
 		ended(futago.JobStopped, futago.JobNormal, time.Hour), ended(futago.JobSkipped, futago.JobNormal, time.Hour),
 		{State: futago.JobRunning, StartedAt: now},
 	}, nil, Period{now.Add(-day), now}, "")
-	for _, want := range []string{"\r\nnight,7,2,1,2,1,1,40.000,2.500,4.000,2027-03-30T08:00:00+09:00,", "\r\nidle,0,0,0,0,0,0,,,,"} {
+	for _, want := range []string{"\r\nnight,7,2,1,2,1,1,40.000,2.500,4.000,0,1,0,2027-03-30T08:00:00+09:00,", "\r\nidle,0,0,0,0,0,0,,,,"} {
 		if err != nil || !strings.Contains(string(got.CSV()), want) {
 			t.Errorf("no %q in %s (%v)", want, got.CSV(), err)
 		}
+	}
+}
+
+func TestRepairedWorkIsCounted(t *testing.T) {
+	p := pieces{}
+	for work, attempts := range [][]futago.JobStatus{{futago.JobNormal}, {futago.JobWarning}, {futago.JobAbnormal, futago.JobNormal}, {futago.JobAbnormal, futago.JobAbnormal}} {
+		for _, status := range attempts {
+			p.add("u", uint64(work), &futago.SessionJob{State: futago.JobEnded, Reason: futago.JobRan, Status: status})
+		}
+	}
+	row := UnitRow{Unit: "u"}
+	p.count(&row)
+	if row.AtOnce != 2 || row.Repaired != 1 || row.NotRepaired != 1 {
+		t.Errorf("got %+v", row)
 	}
 }

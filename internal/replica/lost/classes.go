@@ -54,7 +54,7 @@ var Classes = []Declaration{
 		"user", "token", "agent", "agent token", "enrolment token", "sso session", "directory member", "replaced token", "role",
 	}},
 	{Undone, "Configuration.", []string{
-		"settings", "node", "scope", "node or scope", "calendar", "tzdata", "credential", "directory", "oidc provider", "certificate", "endpoint",
+		"settings", "node", "scope", "node or scope", "calendar", "tzdata", "site", "credential", "directory", "oidc provider", "certificate", "endpoint",
 		"retention policy", "backup schedule", "monitor", "monitor template", "discovery", "dashboard", "display", "job queue", "job unit", "job",
 		"trigger", "group", "pair", "channel", "route", "silence", "dependency", "mib", "device profile", "event rule", "guest", "destination",
 		"migration", "template origins", "template version", "dismissed offers", "log alert start",

@@ -29,7 +29,7 @@ type BackupSchedule struct {
 	Passphrase resource.Secret `json:"passphrase" doc:"Encrypts the cluster's keys in each file. Keep a copy elsewhere."`
 	Every      futago.Duration `json:"every,omitempty" doc:"1m to 744h. Default 24h."`
 	At         string          `json:"at,omitempty" doc:"The time of day, HH:MM, if every is whole days."`
-	TimeZone   string          `json:"time_zone,omitempty" doc:"The time zone of at, such as Asia/Tokyo. Default: UTC."`
+	TimeZone   string          `json:"time_zone,omitempty" doc:"The time zone of at, such as Asia/Tokyo. Default: the site's."`
 	Keep       int             `json:"keep,omitempty" doc:"The number of files that stay in the directory. Default 7."`
 	Disabled   bool            `json:"disabled,omitempty"`
 }

@@ -26,6 +26,9 @@ const (
 	MaxOfJob = 1 << 20
 )
 
+// LiteralPath is set in the environment of a task whose path was found, so that * and ? in it are no wildcards.
+const LiteralPath = "FUTAGO_LITERAL_PATH"
+
 const (
 	nodeMark     = "@"
 	unusableMark = "!"
@@ -115,6 +118,12 @@ func Merged(s *futago.JobSession, def *futago.Job, runs []futago.SessionRun) map
 			delete(merged, Unusable(key))
 			delete(merged, strings.TrimSuffix(key, unusableMark))
 			merged[key] = value
+		}
+	}
+	for i := range s.Unit.Variables {
+		v := &s.Unit.Variables[i]
+		if s.SafeDefaults && merged != nil && len(runs) > 1 && v.Job == def.ID && IsSpread(v, def) {
+			spread(merged, v, runs)
 		}
 	}
 	return merged

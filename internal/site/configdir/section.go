@@ -133,6 +133,9 @@ func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, 
 				return nil, err
 			}
 		}
+		if s.kind == kinds.Triggers {
+			doc = withoutPause(doc)
+		}
 		o, err := s.canonical(doc)
 		if err != nil {
 			return nil, err
@@ -140,4 +143,16 @@ func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, 
 		stored = append(stored, o)
 	}
 	return stored, nil
+}
+
+// withoutPause returns a trigger's definition. Its pause is operating state, which files do not have.
+func withoutPause(doc json.RawMessage) json.RawMessage {
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(doc, &fields) != nil || fields["paused"] == nil {
+		return doc
+	}
+	delete(fields, "paused")
+	delete(fields, "disabled")
+	doc, _ = json.Marshal(fields) // they were just decoded
+	return doc
 }

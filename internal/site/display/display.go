@@ -43,7 +43,7 @@ type Display struct {
 	On         futago.FacilityID `json:"on,omitempty" doc:"The scope of a wall. Default: the whole site."`
 	Services   []Service         `json:"services,omitempty" doc:"With services, it is a status page for customers."`
 	Note       string            `json:"note,omitempty" doc:"Shown at the top."`
-	TimeZone   string            `json:"time_zone,omitempty" doc:"The time zone of a status page's days. Default: UTC."`
+	TimeZone   string            `json:"time_zone,omitempty" doc:"The time zone of a status page's days. Default: the site's."`
 	EmbedIn    []string          `json:"embed_in,omitzero" doc:"The origins whose pages may show it in a frame."`
 	LinkSerial string            `json:"link_serial,omitempty" doc:"Set by Futago, so that revoked links stay invalid."`
 }

@@ -1,8 +1,14 @@
 package kinds
 
 import (
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+
 	"github.com/futago/futago/internal/calendar"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/textfile"
 )
@@ -26,6 +32,19 @@ var Calendars = resource.Declare(resource.Declaration[futago.Calendar]{
 	ValidateAll: func(all []futago.Calendar) error {
 		_, err := calendar.Compile(all)
 		return err
+	},
+	CheckAll: func(_ context.Context, _ record.Reader, before, after []futago.Calendar, changed int) ([]string, error) {
+		compiled, err := calendar.Compile(after)
+		for i := 0; err == nil && i < changed; i++ {
+			c := &after[i]
+			if slices.ContainsFunc(before, func(old futago.Calendar) bool { return old.Name == c.Name && reflect.DeepEqual(old.Rules, c.Rules) }) {
+				continue
+			}
+			if _, err := compiled[c.Name].DeadRule(c); err != nil {
+				return nil, fmt.Errorf("calendar %q: %w", c.Name, err)
+			}
+		}
+		return nil, err
 	},
 	References: func(c *futago.Calendar) []resource.Ref {
 		return resource.Members(resource.Ref{Field: "holidays", Class: resource.ClassCalendar}, &c.Holidays)

@@ -36,6 +36,7 @@ var All = []resource.Kind{
 	access.Certificates,
 	access.Endpoints,
 	tzdata.Releases,
+	Sites,
 	retention.Policies,
 	retention.BackupSchedules,
 	Pairs,

@@ -20,6 +20,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/event/volume"
 	"github.com/futago/futago/internal/fact"
@@ -237,7 +238,7 @@ type Jobs interface {
 	// PastDays visits the rows of the expired sessions that started in a period, and returns all periods that are not known.
 	PastDays(ctx context.Context, p futago.Period, visit func(*work.Day)) ([]futago.Period, error)
 	// SessionOutcomes visits the first job of each stored session that started in a period, of one unit or of all.
-	SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, *futago.SessionJob)) error
+	SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, uint64, *futago.SessionJob)) error
 	// LastExpired returns the newest expired session of a unit, or zero.
 	LastExpired(ctx context.Context, unit futago.JobID) (futago.SessionHead, error)
 }
@@ -446,6 +447,8 @@ type Nodes interface {
 
 // Calendars serves the days and operating hours of calendars. [Objects] changes them.
 type Calendars interface {
+	// TimeZone returns the site's, which every caller may read.
+	TimeZone(ctx context.Context) (sitezone.Zone, error)
 	// Calendars are in the order of their names.
 	Calendars(ctx context.Context) ([]futago.CalendarState, error)
 	// CalendarMonth returns the days of the month that a day is in.

@@ -87,11 +87,13 @@ func (p *process) startTasks(ctx context.Context) *Term {
 	t.Term = term.New(ctx, term.Host{
 		Env: p.env, Term: p.sim.base.Term + p.raft.CurrentTerm(), Keys: replicatest.Keys{}, Metrics: prometheus.NewRegistry(), Agents: simAgents{p.sim},
 		Scheduler: t.Scheduler, Courier: p.courier(), Free: p.disk.freeBytes, KeepRuns: keepRuns,
-		ResealStarts:  func(ctx context.Context) { <-ctx.Done() }, // start variables stay in clear here
-		Monitors:      monitors.Options{Memory: func(int) {}, Checker: p.sim.newChecker},
-		Balancer:      balancer.Options{Lease: GroupLease, Directors: func() []netip.Addr { return nil }},
-		Groups:        p.groupOptions(),
-		Remote:        remote.Options{Deliver: func(*futago.RunOrder) error { return errors.New("the simulation has no remote shells") }},
+		ResealStarts: func(ctx context.Context) { <-ctx.Done() }, // start variables stay in clear here
+		Monitors:     monitors.Options{Memory: func(int) {}, Checker: p.sim.newChecker},
+		Balancer:     balancer.Options{Lease: GroupLease, Directors: func() []netip.Addr { return nil }},
+		Groups:       p.groupOptions(),
+		Remote: remote.Options{Deliver: func(*futago.RunOrder, futago.FacilityID) error {
+			return errors.New("the simulation has no remote shells")
+		}},
 		Backups:       backups.Runner{Cluster: ClusterName, DataDir: p.path, Backup: p.backup},
 		ClusterAlerts: clusteralerts.Runner{Status: p.status},
 		JobAlerts:     jobalerts.Runner{Connected: connected, WatchesFiles: connected},

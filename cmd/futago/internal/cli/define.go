@@ -7,8 +7,9 @@ import (
 	"net/url"
 
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/client"
-	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/kinds"
 )
 
 // Define sets job units, triggers or groups, all or none, and returns the warnings. A single
@@ -48,31 +49,9 @@ func StoredObject(e *Env, cl *client.Client, path, name string) json.RawMessage 
 	return stored
 }
 
-// NoteSchedules prints the warnings about triggers that were just set.
-func NoteSchedules(e *Env, cl *client.Client, set []futago.Trigger, dryRun bool) {
-	var all []futago.TriggerStatus
-	if !dryRun {
-		_ = cl.Get(e.Ctx, client.TriggersPath, nil, &all) // futago triggers shows them too
-	}
-	for _, t := range set {
-		noteZone(e, cl, t)
-		for _, st := range all {
-			for _, w := range append(st.Warnings, st.Problem) {
-				if st.Name == t.Name && w != "" {
-					fmt.Fprintf(e.Err, "Warning: trigger %s: %s\n", t.Name, Printable(w))
-				}
-			}
-		}
-	}
-}
-
-// noteZone says when a schedule runs in UTC only because it names no zone.
-func noteZone(e *Env, cl *client.Client, t futago.Trigger) {
-	if t.Schedule == nil || t.Schedule.TimeZone != "" || t.Schedule.Calendar != "" {
-		return
-	}
-	fmt.Fprintf(e.Err, "Trigger %s has no time_zone, so its schedule is in UTC.\n", t.Name)
-	if u, err := cl.JobUnit(e.Ctx, t.Start.Unit); err == nil && u.TimeZone != "" && u.TimeZone != "UTC" {
-		fmt.Fprintf(e.Err, "Warning: its unit %s is in %s; set schedule.time_zone if you mean that.\n", u.ID, u.TimeZone)
-	}
+// SiteZone returns the site's time zone. It is empty if there is none, or the caller cannot read it.
+func SiteZone(e *Env, cl *client.Client) sitezone.Zone {
+	var site sitezone.Site
+	_ = cl.Get(e.Ctx, kinds.Sites.Path()+"/"+sitezone.SiteName, nil, &site) // the caller's own request reports a fault
+	return sitezone.Zone(site.TimeZone)
 }

@@ -99,7 +99,10 @@ func (v *evacuation) await(e *cli.Env, cl *client.Client) {
 		if moving {
 			progress = time.Now()
 		}
-		settled := len(v.stuck) == 0 && !moving
+		mayMove := slices.ContainsFunc(answer.Groups, func(g groupdef.EvacuatedGroup) bool {
+			return g.State != groupdef.Kept && slices.Contains(v.stuck, g.Group)
+		})
+		settled := !mayMove && !moving
 		if settled || time.Since(progress) > groupcmd.GroupPatience || time.Since(began) > evacuationLimit {
 			return
 		}
@@ -117,10 +120,11 @@ func (v *evacuation) take(answer groupdef.Evacuation) {
 	for _, g := range answer.Groups {
 		first := min(1, len(g.Message))
 		v.lines = append(v.lines, strings.ToUpper(g.Message[:first])+g.Message[first:]+".")
-		settled := g.State == groupdef.Moved || g.State == groupdef.Kept
+		isHeld := fact.Find(g.Fact, groupfact.KeptByHold) != nil
+		settled := g.State == groupdef.Moved || g.State == groupdef.Kept && !isHeld
 		badVerdict := fact.Find(g.Fact, groupfact.BadVerdict)
 		v.badVerdict = cmp.Or(v.badVerdict, badVerdict)
-		if !settled && (v.ran[g.Group] || g.State == groupdef.Moving || badVerdict != nil) {
+		if !settled && (v.ran[g.Group] || g.State == groupdef.Moving || isHeld || badVerdict != nil) {
 			v.stuck = append(v.stuck, g.Group)
 		}
 	}

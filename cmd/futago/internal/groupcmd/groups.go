@@ -223,11 +223,12 @@ type groupsMoveCmd struct {
 	groupArg
 	onHost
 	groupWait
+	Force bool `help:"Move it even if a stop script fails. Otherwise it then starts again where it was."`
 }
 
 // Run moves the group.
 func (c *groupsMoveCmd) Run(e *cli.Env) error {
-	return c.operate(e, futago.GroupWord{Verb: futago.GroupVerbMove, Host: futago.MemberID(c.Host)}, c.Wait)
+	return c.operate(e, futago.GroupWord{Verb: futago.GroupVerbMove, Host: futago.MemberID(c.Host), Force: c.Force}, c.Wait)
 }
 
 type groupsClearCmd struct{ groupArg }

@@ -29,19 +29,12 @@ func (c *jobsRunCmd) runDays(e *cli.Env, cl *client.Client) (err error) {
 	if err != nil {
 		return err
 	}
-	said, err := c.announceDays(e, cl, req)
-	if err != nil {
-		return err
-	}
 	var started batch.StartedDays
 	if err := cli.Order(context.WithoutCancel(e.Ctx), cl, batch.DaysPath, req, &started); err != nil {
 		return err
 	}
 	var ids []string
 	for _, d := range started.Days {
-		if said[d.Day] {
-			d.Note = ""
-		}
 		if d.Session != "" {
 			ids, d.Note = append(ids, d.Session), strings.TrimSuffix("session "+d.Session+", "+d.Note, ", ")
 		}

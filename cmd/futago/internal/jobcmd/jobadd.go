@@ -2,14 +2,13 @@ package jobcmd
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"net/http"
-	"os"
 	"strings"
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
@@ -22,37 +21,40 @@ type jobsAddCmd struct {
 	Command   []string          `arg:"" help:"After --: a program and its arguments, or one quoted line for the shell."`
 	On        string            `required:"" help:"Node or scope where it runs." placeholder:"NODE"`
 	Cron      string            `help:"When it starts, as in a crontab. Without it, only futago job run starts it." placeholder:"SCHEDULE"`
-	TimeZone  string            `help:"Time zone of the schedule; the default is yours." placeholder:"ZONE"`
+	TimeZone  string            `help:"Time zone of the schedule; the default is the site's." placeholder:"ZONE"`
 	User      string            `help:"User to run as; the default is the agent's."`
 	Timeout   time.Duration     `help:"Stop it after this long, as a failure."`
-	Shell     string            `help:"Interpreter of the command; the default is /bin/sh."`
+	Shell     string            `help:"Interpreter of the command; the default is bash, if the node has it."`
 	Directory string            `name:"in" help:"Working directory; the default is the user's home." placeholder:"DIRECTORY"`
 	Env       map[string]string `mapsep:"none" help:"An environment variable. Repeat it for more." placeholder:"NAME=VALUE"`
-	IfBusy    string            `enum:",skip,wait" default:"" help:"If it is due while it still runs: skip quietly, or wait. The default skips with an alert."`
+	IfBusy    string            `enum:",skip,wait" default:"" help:"If it is due while it still runs: skip, or wait. By default it waits only if every run counts."`
 }
 
 // Help shows examples.
 func (*jobsAddCmd) Help() string {
 	return "It creates an ordinary unit and trigger. Change them with futago job edit and futago trigger edit.\n\n" + cli.Examples(
 		`futago job add backup --on db2 --cron "0 2 * * *" --user shop --timeout 1h -- backup.sh`,
-		`futago job add sync --on web1 --cron "*/5 * * * *" --if-busy skip -- 'cd /srv/site && git pull'`,
+		`futago job add sync --on web1 --cron "*/5 * * * *" -- 'cd /srv/site && git pull'`,
 	)
 }
 
 // Run adds the job, and says when it starts and who is told of a failure.
 func (c *jobsAddCmd) Run(e *cli.Env) error {
-	zone := cmp.Or(c.TimeZone, ownTimeZone())
-	if zone == "" {
-		return futago.Errorf(futago.CodeInvalid, "the name of this host's time zone is unknown").WithAction("give one with --time-zone, like Asia/Tokyo")
-	}
 	add := batch.Addition{
-		Name: c.Name, On: c.On, Command: commandLine(c.Command), Cron: c.Cron, TimeZone: zone, User: c.User,
+		Name: c.Name, On: c.On, Command: commandLine(c.Command), Cron: c.Cron, TimeZone: c.TimeZone, User: c.User,
 		Timeout: futago.Duration(c.Timeout), Shell: c.Shell, Directory: c.Directory, Env: c.Env, IfBusy: c.IfBusy,
 	}
 	if unit := add.Unit(); unit.Validate() != nil {
 		return unit.Validate()
 	}
+	var site sitezone.Zone
 	return cli.Call(e, func(cl *client.Client, out *batch.Added) error {
+		if site = cli.SiteZone(e, cl); site == "" {
+			add.TimeZone = cmp.Or(add.TimeZone, sitezone.OfHost())
+		}
+		if site.Or(add.TimeZone) == "" {
+			return futago.Errorf(futago.CodeInvalid, "the name of this host's time zone is unknown").WithAction("give one with --time-zone, like Asia/Tokyo")
+		}
 		err := cl.Do(e.Ctx, http.MethodPost, batch.AdditionsPath, cli.NewKey(), add, out)
 		for _, w := range out.Doubts {
 			fmt.Fprintf(e.Err, "Warning: %s\n", cli.Printable(w))
@@ -60,6 +62,7 @@ func (c *jobsAddCmd) Run(e *cli.Env) error {
 		return err
 	}, func(t *aligned.Writer, added batch.Added) {
 		cli.Row(t, fmt.Sprintf("Job %s runs on %s.%s", c.Name, cli.Printable(c.On), e.Did()))
+		add.TimeZone = site.Or(add.TimeZone)
 		cli.Row(t, nextStartOfAdded(&add, &added))
 		if len(added.Channels) == 0 {
 			cli.Row(t, "Nobody would be notified of a failure, because no route selects it. See futago help --manual alerts.")
@@ -91,28 +94,4 @@ func commandLine(words []string) string {
 		quoted[i] = unixscript.Word(word)
 	}
 	return strings.Join(quoted, " ")
-}
-
-// ownTimeZone returns the IANA name of the caller's time zone, or "" if it has none.
-func ownTimeZone() string {
-	name, isSet := os.LookupEnv("TZ")
-	if !isSet {
-		link, err := os.Readlink("/etc/localtime")
-		name = link
-		if errors.Is(err, os.ErrNotExist) {
-			return "UTC"
-		}
-		if err != nil {
-			file, _ := os.ReadFile("/etc/timezone") // without it, the zone is unknown
-			return strings.TrimSpace(string(file))
-		}
-	}
-	name = cmp.Or(strings.TrimPrefix(name, ":"), "UTC")
-	if _, inDatabase, ok := strings.Cut(name, "zoneinfo/"); ok {
-		name = inDatabase
-	}
-	if _, err := time.LoadLocation(name); err != nil {
-		return ""
-	}
-	return name
 }

@@ -20,21 +20,20 @@ import (
 )
 
 type JobsCmd struct {
-	List     jobsListCmd     `cmd:"" default:"1" help:"List the job units, with the next start and the last result."`
-	Add      jobsAddCmd      `cmd:"" help:"Run one command on a schedule: create its unit and its trigger."`
-	Show     jobsShowCmd     `cmd:"" help:"Print a job unit in the format that set accepts."`
-	Set      jobsSetCmd      `cmd:"" help:"Create units, or replace them, from files in YAML or JSON."`
-	Edit     cli.EditJobUnit `cmd:"" help:"Change a unit in your editor."`
-	Remove   jobsRemoveCmd   `cmd:"" help:"Remove a unit. Its sessions continue."`
-	Plan     jobsPlanCmd     `cmd:"" help:"Show what a session would do."`
-	Run      jobsRunCmd      `cmd:"" help:"Start a session: of a unit, or of a part of it."`
-	Owed     jobsOwedCmd     `cmd:"" help:"List unfinished work: failed, missed, stuck, waiting or of unknown outcome."`
-	Retry    jobsRetryCmd    `cmd:"" help:"Run what has failed and what follows it, with the unit as it is now."`
-	Accept   jobsAcceptCmd   `cmd:"" help:"Count a job as done, and go on."`
-	Waive    jobsWaiveCmd    `cmd:"" help:"Give up the rest of a piece of work, and close its alerts."`
-	Continue jobsContinueCmd `cmd:"" help:"The same as retry, but with the unit as it was."`
-	Log      sessionLogCmd   `cmd:"" help:"Print or follow the output of a session's jobs."`
-	Queue    jobsQueueCmd    `cmd:"" help:"List queues, or set a queue's number of slots."`
+	List   jobsListCmd     `cmd:"" default:"1" help:"List the job units, with the next start and the last result."`
+	Add    jobsAddCmd      `cmd:"" help:"Run one command on a schedule: create its unit and its trigger."`
+	Show   jobsShowCmd     `cmd:"" help:"Print a job unit in the format that set accepts."`
+	Set    jobsSetCmd      `cmd:"" help:"Create units, or replace them, from files in YAML or JSON."`
+	Edit   cli.EditJobUnit `cmd:"" help:"Change a unit in your editor."`
+	Remove jobsRemoveCmd   `cmd:"" help:"Remove a unit. Its sessions continue."`
+	Plan   jobsPlanCmd     `cmd:"" help:"Show what a session would do."`
+	Run    jobsRunCmd      `cmd:"" help:"Start a session: of a unit, or of a part of it."`
+	Owed   jobsOwedCmd     `cmd:"" help:"List unfinished work: failed, missed, stuck, waiting or of unknown outcome."`
+	Retry  jobsRetryCmd    `cmd:"" help:"Run what has failed and what follows it, with the unit as it is now."`
+	Accept jobsAcceptCmd   `cmd:"" help:"Count a job as done, and go on."`
+	Waive  jobsWaiveCmd    `cmd:"" help:"Give up the rest of a piece of work, and close its alerts."`
+	Log    sessionLogCmd   `cmd:"" help:"Print or follow the output of a session's jobs."`
+	Queue  jobsQueueCmd    `cmd:"" help:"List queues, or set a queue's number of slots."`
 }
 
 type jobsShowCmd struct {
@@ -138,8 +137,8 @@ func (c *jobsRemoveCmd) Run(e *cli.Env) error {
 type startArgs struct {
 	Unit        futago.JobID `arg:"" help:"Id of the unit."`
 	Job         futago.JobID `arg:"" optional:"" help:"Only this job or net, ignoring its wait conditions."`
-	Assignments []string     `name:"set" sep:"none" help:"Values for the unit's input variables; a terminal prompts for missing ones. A=1;B=2 sets two, and A=1\\;B=2 one." placeholder:"NAME=VALUE"`
-	// Set is filled from Assignments once the unit's secret variables are known.
+	Assignments []string     `name:"set" sep:"none" help:"A value for an input variable; a terminal prompts for missing ones. Repeat it for more." placeholder:"NAME=VALUE"`
+	// Set is filled from Assignments.
 	Set map[string]string `kong:"-"`
 }
 
@@ -185,7 +184,7 @@ type jobsRunCmd struct {
 	Trigger string  `help:"With --day: the schedule whose run is made up, if the unit has several." placeholder:"NAME"`
 
 	Skip    []futago.JobID `help:"With --day: jobs to leave out of this session." placeholder:"JOB"`
-	Again   bool           `xor:"repeat" help:"Run every job without asking, also if the work is done or unfinished."`
+	Again   bool           `xor:"repeat" help:"Run every job, also if the work is done or unfinished."`
 	Missing bool           `xor:"repeat" help:"With --day: leave out the days and jobs that are done or waived."`
 }
 
@@ -205,7 +204,7 @@ func (c *jobsRunCmd) Run(e *cli.Env) error {
 	defer cl.Close()
 	c.Wait = c.Wait || c.Follow
 	if c.Day != nil {
-		if err := c.parseForDays(e, cl); err != nil {
+		if err := c.parse(); err != nil {
 			return err
 		}
 		return c.runDays(e, cl)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"strings"
 
@@ -25,7 +24,7 @@ func (s *startArgs) complete(e *cli.Env, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	if err := s.parse(e, &u); err != nil {
+	if err := s.parse(); err != nil {
 		return err
 	}
 	terminal := term.IsTerminal(int(os.Stdin.Fd()))
@@ -54,35 +53,17 @@ func (s *startArgs) complete(e *cli.Env, cl *client.Client) error {
 	return nil
 }
 
-// parse reads the --set flags. The unit says which values are secrets, and so are never split.
-func (s *startArgs) parse(e *cli.Env, u *futago.JobUnit) error {
-	var secrets []string
-	for _, v := range u.Variables {
-		if v.Type == futago.JobTypeSecret {
-			secrets = append(secrets, v.Name)
-		}
-	}
+// parse reads the --set flags.
+func (s *startArgs) parse() error {
 	s.Set = map[string]string{}
 	for _, word := range s.Assignments {
-		values, err := program.Assignments(word, secrets, e.Err)
+		name, value, err := program.Assignment(word)
 		if err != nil {
 			return futago.Errorf(futago.CodeInvalid, "--set").Wrap(err)
 		}
-		maps.Copy(s.Set, values)
+		s.Set[name] = value
 	}
 	return nil
-}
-
-// parseForDays reads the --set flags of a start that asks no questions.
-func (s *startArgs) parseForDays(e *cli.Env, cl *client.Client) error {
-	if len(s.Assignments) == 0 {
-		return nil
-	}
-	u, err := cl.JobUnit(e.Ctx, s.Unit)
-	if err != nil {
-		return err
-	}
-	return s.parse(e, &u)
 }
 
 // missing names variables that have no value.

@@ -41,7 +41,8 @@ type jobsRetryCmd struct {
 	repairFlags
 	Unknown bool         `help:"Also run the jobs whose outcome is unknown. Check first that they did not run."`
 	From    futago.JobID `xor:"repeat" help:"Also run this job and all that follow it, even if they have succeeded." placeholder:"JOB"`
-	Again   bool         `xor:"repeat" help:"Run every job, even those that have succeeded."`
+	Again   bool         `xor:"repeat,unit" help:"Run every job, even those that have succeeded."`
+	AsWas   bool         `xor:"unit" help:"Use the unit as it was in the last attempt, although it has changed since."`
 }
 
 // Help shows examples.
@@ -52,7 +53,11 @@ func (*jobsRetryCmd) Help() string {
 
 // Run retries the work and prints its session.
 func (c *jobsRetryCmd) Run(e *cli.Env) error {
-	return c.repair(work.WorkOperation{Verb: work.VerbRetry, Unknown: c.Unknown, From: c.From, Again: c.Again}, work.ToRetry).run(e, c.Work)
+	op := work.WorkOperation{Verb: work.VerbRetry, Unknown: c.Unknown, From: c.From, Again: c.Again}
+	if c.AsWas {
+		op.Verb = work.VerbContinue
+	}
+	return c.repair(op, work.ToRetry).run(e, c.Work)
 }
 
 type jobsAcceptCmd struct {

@@ -161,15 +161,14 @@ type SessionCmd struct {
 	Show sessionShowCmd `cmd:"" default:"withargs" help:"Show a session: its jobs, and what each waits for."`
 	Log  sessionLogCmd  `cmd:"" help:"Print or follow the output of its jobs."`
 
-	Start   sessionStartCmd  `cmd:"" help:"Run a job now, ignoring its wait conditions. A finished job reruns, and its successors wait again."`
-	Resume  sessionResumeCmd `cmd:"" help:"Continue after a failure, stop or hold, also in nested sessions. What has succeeded does not run again."`
-	Hold    sessionVerbCmd   `cmd:"" help:"Pause a job, its children and their nested sessions. Running commands continue."`
-	Release sessionVerbCmd   `cmd:"" help:"Cancel a hold or skip."`
-	Skip    sessionVerbCmd   `cmd:"" help:"Skip a job when its turn comes."`
-	Stop    sessionStopCmd   `cmd:"" help:"Stop a job and its running commands."`
-	End     sessionEndCmd    `cmd:"" help:"End a job without waiting for nodes, or change its end value."`
-	Approve sessionVerbCmd   `cmd:"" help:"Approve a job that waits for approval."`
-	Deny    sessionVerbCmd   `cmd:"" help:"Deny a job that waits for approval."`
+	Start   sessionStartCmd `cmd:"" help:"Run a job now, ignoring its wait conditions. A finished job reruns, and its successors wait again."`
+	Hold    sessionVerbCmd  `cmd:"" help:"Pause a job, its children and their nested sessions. Running commands continue."`
+	Release sessionVerbCmd  `cmd:"" help:"Cancel a hold or skip."`
+	Skip    sessionVerbCmd  `cmd:"" help:"Skip a job when its turn comes."`
+	Stop    sessionStopCmd  `cmd:"" help:"Stop a job and its running commands."`
+	End     sessionEndCmd   `cmd:"" help:"End a job without waiting for nodes, or change its end value."`
+	Approve sessionVerbCmd  `cmd:"" help:"Approve a job that waits for approval."`
+	Deny    sessionVerbCmd  `cmd:"" help:"Deny a job that waits for approval."`
 }
 
 type sessionShowCmd struct {

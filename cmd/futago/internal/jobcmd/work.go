@@ -7,10 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/alecthomas/kong"
-
 	"github.com/futago/futago/cmd/futago/internal/cli"
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/futago"
@@ -52,68 +49,6 @@ func printWork(t *aligned.Writer, list []work.UnfinishedWork) {
 	}
 }
 
-type jobsContinueCmd struct {
-	Work    string       `arg:"" optional:"" help:"ID of the work, from futago jobs owed, or of one of its sessions."`
-	Unit    futago.JobID `help:"Continue all failed and missed work of this unit, the oldest first, until one piece fails."`
-	Unknown bool         `help:"Also run the jobs whose outcome is unknown. Check first that they did not run."`
-	Current bool         `help:"Use the unit as it is defined now, such as after a correction."`
-	Again   bool         `help:"Run every job of the current unit, also those that are done or unknown."`
-	DryRun  bool         `help:"Only say what would run."`
-	Wait    bool         `short:"w" help:"Wait for completion and show progress."`
-	Follow  bool         `short:"f" help:"Wait for completion and show the output."`
-}
-
-// Validate is called by the parser.
-func (c *jobsContinueCmd) Validate() error { return workOrUnit(c.Work != "", c.Unit) }
-
-// Run continues the work and prints its session.
-func (c *jobsContinueCmd) Run(e *cli.Env) error {
-	r := workRepair{
-		op:     work.WorkOperation{Verb: work.VerbContinue, Current: c.Current, Again: c.Again, Unknown: c.Unknown, DryRun: c.DryRun},
-		wait:   c.Wait || c.Follow,
-		follow: c.Follow,
-	}
-	if c.Unit == "" {
-		return r.run(e, c.Work)
-	}
-	r.each = func(list []work.UnfinishedWork) []work.UnfinishedWork {
-		return work.ToContinue(list, c.Unknown || c.Again)
-	}
-	return r.run(e, string(c.Unit))
-}
-
-type sessionResumeCmd struct {
-	sessionVerbCmd
-	Current bool `help:"Continue in a new session with the unit as it is defined now."`
-	Again   bool `help:"Run every job of the current unit in a new session."`
-}
-
-// Run says what is owed, and resumes the session. If that lacks what other sessions have done, a new one continues.
-func (c *sessionResumeCmd) Run(e *cli.Env, k *kong.Context) error {
-	next := jobsContinueCmd{Work: c.Session, Current: c.Current, Again: c.Again}
-	switch {
-	case c.Job != "" && (c.Current || c.Again):
-		return futago.Errorf(futago.CodeInvalid, "--current and --again apply to the whole session, so name no job")
-	case c.Job != "":
-		return c.operate(e, k, httpapi.Operation{})
-	case c.Current || c.Again:
-		return next.Run(e)
-	}
-	cl, err := e.Client()
-	if err != nil {
-		return err
-	}
-	defer cl.Close()
-	// A session that is only held owes nothing yet. The operation itself decides then.
-	plan, err := operateWork(e, cl, c.Session, work.WorkOperation{Verb: work.VerbContinue, DryRun: true})
-	if err == nil && plan.Session != c.Session {
-		return next.Run(e)
-	} else if err == nil {
-		fmt.Fprintf(e.Err, "%s: %s\n", plan.Unit, cli.Printable(plan.Note))
-	}
-	return c.operate(e, k, httpapi.Operation{})
-}
-
 // preview returns what a start would do. It has no days if the manager refuses, which the start then reports.
 func preview(e *cli.Env, cl *client.Client, req batch.BusinessDays) (out batch.StartedDays) {
 	req.DryRun = true
@@ -136,8 +71,7 @@ func (c *jobsRunCmd) offerUnfinished(e *cli.Env, cl *client.Client) (continued b
 	if len(days) == 0 || days[0].Unfinished == "" {
 		return false, nil
 	}
-	next := jobsContinueCmd{Work: days[0].Unfinished, Current: true, Wait: c.Wait, Follow: c.Follow}
-	plan, err := operateWork(e, cl, next.Work, work.WorkOperation{Verb: work.VerbContinue, Current: true, DryRun: true})
+	plan, err := operateWork(e, cl, days[0].Unfinished, work.WorkOperation{Verb: work.VerbRetry, DryRun: true})
 	if err != nil {
 		return false, nil //nolint:nilerr // it cannot be continued, so there is nothing to offer
 	}
@@ -145,25 +79,5 @@ func (c *jobsRunCmd) offerUnfinished(e *cli.Env, cl *client.Client) (continued b
 	if err != nil || !isYes(answer) {
 		return false, err
 	}
-	return true, next.Run(e)
-}
-
-// announceDays says which days continue or repeat work, before any starts. At a terminal, a repeat needs a yes.
-func (c *jobsRunCmd) announceDays(e *cli.Env, cl *client.Client, req batch.BusinessDays) (said map[string]bool, _ error) {
-	said = map[string]bool{}
-	repeats := false
-	for _, d := range preview(e, cl, req).Days {
-		if d.Repeats || d.Continues != "" {
-			fmt.Fprintf(e.Err, "%s: %s\n", d.Day, cli.Printable(d.Note))
-			said[d.Day], repeats = true, repeats || d.Repeats
-		}
-	}
-	if !repeats || c.Again || !cli.AtTerminal() {
-		return said, nil
-	}
-	answer, err := cli.AskLine(e, "Repeat work that is done? [y/N] ")
-	if err == nil && !isYes(answer) {
-		err = futago.Errorf(futago.CodeConflict, "nothing was started").WithAction("add --missing to leave out what is done")
-	}
-	return said, err
+	return true, workRepair{op: work.WorkOperation{Verb: work.VerbRetry}, wait: c.Wait, follow: c.Follow}.one(e, cl, plan.Work)
 }

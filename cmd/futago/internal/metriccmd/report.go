@@ -101,9 +101,10 @@ func (c *jobReportCmd) Run(e *cli.Env) error {
 		if j.Gap != nil {
 			cli.Row(t, "Incomplete: "+fact.Text(j.Gap))
 		}
-		cli.Row(t, "UNIT", "SUCCESS", "SESSIONS", "SUCCEEDED", "WARNING", "FAILED", "DID NOT RUN", "OPEN", "MEDIAN", "LONGEST")
+		cli.Row(t, "UNIT", "SUCCESS", "SESSIONS", "SUCCEEDED", "WARNING", "FAILED", "DID NOT RUN", "OPEN", "MEDIAN", "LONGEST", "AT ONCE", "REPAIRED", "NOT REPAIRED")
 		for _, r := range j.Rows {
-			cli.Row(t, r.Unit, reportPercent(r.Success), r.Sessions, r.Succeeded, r.Warned, r.Failed, r.NotRun, r.Open, reportTime(r.Median), reportTime(r.Longest))
+			cli.Row(t, r.Unit, reportPercent(r.Success), r.Sessions, r.Succeeded, r.Warned, r.Failed, r.NotRun, r.Open, reportTime(r.Median), reportTime(r.Longest),
+				r.AtOnce, r.Repaired, r.NotRepaired)
 		}
 	})
 }

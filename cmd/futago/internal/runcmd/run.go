@@ -2,6 +2,7 @@ package runcmd
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,16 +28,16 @@ import (
 
 type RunCmd struct {
 	Nodes   cli.NodeList      `arg:"" help:"Nodes and scopes."`
-	Command []string          `arg:"" optional:"" help:"Shell command, after --. Its words are joined with spaces, as by ssh."`
+	Command []string          `arg:"" optional:"" help:"After --: words without spaces, or one quoted line for the shell."`
 	Script  string            `help:"Copy this script to the nodes and run it; a command, if given, is its interpreter." placeholder:"FILE"`
 	Stdin   bool              `help:"Send standard input to the command, up to 128 KiB. Without it, the command gets none."`
 	User    string            `help:"User to run as; the default is the agent's."`
 	Login   bool              `help:"Run in that user's login shell."`
 	In      string            `help:"Working directory." placeholder:"DIRECTORY"`
-	Env     map[string]string `help:"Environment variables. A=1;B=2 sets two, and A=1\\;B=2 one." placeholder:"NAME=VALUE"`
+	Env     map[string]string `help:"An environment variable. Repeat it for more." placeholder:"NAME=VALUE"`
 	Within  time.Duration     `help:"Skip nodes whose agents have not fetched the command by then." default:"5m"`
-	Timeout time.Duration     `xor:"wait" help:"Stop the command on all nodes after this long."`
-	Detach  bool              `short:"d" xor:"wait" help:"Print the name of the batch, and do not wait."`
+	Timeout time.Duration     `help:"Stop the command on each node where it has run this long."`
+	Detach  bool              `short:"d" help:"Print the name of the batch, and do not wait."`
 }
 
 // Help shows examples.
@@ -68,13 +69,16 @@ func (c *RunCmd) AfterApply(k *kong.Context) error {
 }
 
 // Run orders the runs, and waits for them unless told otherwise.
-func (c *RunCmd) Run(e *cli.Env, k *kong.Context) (err error) {
-	for _, w := range c.warnings(k.Args) {
-		fmt.Fprintf(e.Err, "Warning: %s\n", cli.Printable(w))
+func (c *RunCmd) Run(e *cli.Env) (err error) {
+	if err := c.checkInput(); err != nil {
+		return err
+	}
+	if c.Timeout > 0 { // it does not wait longer for a node than for the command
+		c.Within = min(c.Within, max(c.Timeout, time.Second))
 	}
 	n := httpapi.NewRuns{
 		Nodes: c.Nodes.IDs, Command: strings.Join(c.Command, " "),
-		User: c.User, Login: c.Login, Directory: c.In, Env: c.Env, StartWithin: futago.Duration(c.Within),
+		User: c.User, Login: c.Login, Directory: c.In, Env: c.Env, StartWithin: futago.Duration(c.Within), Timeout: futago.Duration(c.Timeout),
 	}
 	if c.Stdin {
 		if n.Script, err = withInput(n.Command); err != nil {
@@ -102,16 +106,17 @@ func (c *RunCmd) Run(e *cli.Env, k *kong.Context) (err error) {
 	if err := cli.Order(context.WithoutCancel(e.Ctx), cl, client.RunsPath, n, &ordered); err != nil {
 		return err
 	}
+	var skipped error
 	if u := ordered.Unmanaged; len(u) > 0 {
-		fmt.Fprintf(e.Err, "Skipped: %s. Nothing runs on an unmanaged node (futago node set %s --no-unmanaged).\n", cli.SomeNodes(u), u[0])
+		skipped = futago.Errorf(futago.CodeUnavailable, "it did not run on %s, because nothing runs on an unmanaged node", cli.SomeNodes(u)).
+			WithAction("leave it out, or run futago node set %s --no-unmanaged", u[0])
 	}
 	if c.Detach {
-		return e.Print(ordered, func(t *aligned.Writer) { cli.Row(t, ordered.Batch) })
+		return cmp.Or(e.Print(ordered, func(t *aligned.Writer) { cli.Row(t, ordered.Batch) }), skipped)
 	}
 	w := newWaiter(e, cl, ordered.Batch, "")
 	w.count = ordered.Runs
-	defer w.stopAfter(c.Timeout)()
-	return w.report()
+	return cmp.Or(w.report(), skipped)
 }
 
 // waiter shows what runs write, and how they end.

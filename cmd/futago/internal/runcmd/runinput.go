@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/run/runshell"
 	"github.com/futago/futago/internal/text/unixscript"
 )
 
@@ -28,34 +29,33 @@ func withInput(command string) (string, error) {
 		"base64 -d <<'END-OF-INPUT' | /bin/sh -c %s\n%s\nEND-OF-INPUT\n", unixscript.Quote(command), base64.StdEncoding.EncodeToString(input)), nil
 }
 
-// warnings names the input that does not reach the command as it was typed.
-func (c *RunCmd) warnings(args []string) (list []string) {
-	if i := slices.IndexFunc(c.Command, func(word string) bool { return strings.ContainsAny(word, " \t\n") }); i >= 0 && len(c.Command) > 1 {
-		list = append(list, fmt.Sprintf("the node's shell splits %q into words again, as with ssh; to keep it whole, quote the entire command", c.Command[i]))
-	}
-	if slices.ContainsFunc(flagValues(args, "--env"), splitsAtSemicolon) {
-		list = append(list, `--env sets a further variable after each ";"; to keep one in a value, write "\;"`)
-	}
-	if !c.Stdin && c.Script != "-" && hasUnreadFile(os.Stdin) {
-		list = append(list, "standard input is not sent; add --stdin to send it")
-	}
-	return list
-}
-
-// flagValues returns a flag's values as they were typed.
-func flagValues(args []string, flag string) (values []string) {
-	for i := 0; i < len(args) && args[i] != "--"; i++ {
-		if value, joined := strings.CutPrefix(args[i], flag+"="); joined {
-			values = append(values, value)
-		} else if args[i] == flag && i+1 < len(args) {
-			values = append(values, args[i+1])
+// checkInput refuses what would not reach the command as it was typed.
+func (c *RunCmd) checkInput() error {
+	spaced := slices.IndexFunc(c.Command, func(word string) bool { return strings.ContainsAny(word, " \t\n") })
+	isBareShell := len(c.Command) == 1 && c.Script == "" && runshell.IsBourne(c.Command[0])
+	switch {
+	case spaced >= 0 && len(c.Command) > 1:
+		words := make([]string, len(c.Command))
+		for i, word := range c.Command {
+			words[i] = unixscript.Word(word)
 		}
+		return futago.Errorf(futago.CodeInvalid, "the node's shell would split %q into words", c.Command[spaced]).
+			WithAction("quote the whole command: -- %s", quoteLine(strings.Join(words, " ")))
+	case c.Stdin || c.Script == "-":
+	case isBareShell:
+		return futago.Errorf(futago.CodeInvalid, "%s would get no input, and run nothing", c.Command[0]).WithAction("add --stdin to send standard input, or use --script")
+	case hasUnreadFile(os.Stdin):
+		return futago.Errorf(futago.CodeInvalid, "standard input would not be sent").WithAction("add --stdin to send it, or </dev/null")
 	}
-	return values
+	return nil
 }
 
-func splitsAtSemicolon(value string) bool {
-	return strings.Contains(strings.ReplaceAll(value, `\;`, ""), ";")
+// quoteLine makes a line one word for the caller's shell, in double quotes if they change nothing in it.
+func quoteLine(line string) string {
+	if strings.ContainsAny(line, "\"$`\\!") {
+		return unixscript.Quote(line)
+	}
+	return `"` + line + `"`
 }
 
 // hasUnreadFile reports whether a file with content was redirected to f, and nothing has read from it.

@@ -17,7 +17,7 @@ import (
 type calendarImportCmd struct {
 	Name     string `arg:"" help:"Name of the calendar to create or replace."`
 	File     string `arg:"" help:"iCalendar, or CSV of dates and names such as the Japanese Cabinet Office's syukujitsu.csv."`
-	TimeZone string `help:"Default: Asia/Tokyo for the Cabinet Office's list, otherwise UTC."`
+	TimeZone string `help:"Default: Asia/Tokyo for the Cabinet Office's list, otherwise the site's."`
 	cli.DryRunFlag
 }
 
@@ -27,12 +27,16 @@ func (c *calendarImportCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	v, err := holidays.Read(file, time.Now())
+	list, err := holidays.Read(file, time.Now())
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.File, err)
 	}
-	v.Name, v.TimeZone = c.Name, cmp.Or(c.TimeZone, v.TimeZone, "UTC")
+	for _, line := range list.Titles {
+		fmt.Fprintf(e.Err, "Note: line %d has no date, and is skipped as a title.\n", line)
+	}
+	v := list.Calendar
 	return cli.Call(e, func(cl *client.Client, out *futago.Calendar) error {
+		v.Name, v.TimeZone = c.Name, cmp.Or(c.TimeZone, v.TimeZone, string(cli.SiteZone(e, cl)), "UTC")
 		return cl.Do(e.Ctx, http.MethodPut, calendarPath(v.Name)+c.Request(e), cli.NewKey(), v, out)
 	}, func(t *aligned.Writer, v futago.Calendar) {
 		cli.Row(t, fmt.Sprintf("Calendar %s %s: %s in %s, until %s.%s", v.Name, c.Outcome("set"), countHolidays(v.Rules), v.TimeZone, v.Until, e.Did()))

@@ -82,7 +82,7 @@ type TriggerCmd struct {
 	Edit    cli.EditTrigger   `cmd:"" help:"Change a trigger in your editor."`
 	Remove  triggerRemoveCmd  `cmd:"" help:"Remove a trigger. Sessions that it started continue."`
 	Enable  triggerEnableCmd  `cmd:"" help:"Enable a trigger."`
-	Disable triggerDisableCmd `cmd:"" help:"Disable a trigger."`
+	Disable triggerDisableCmd `cmd:"" help:"Pause a trigger until it is enabled, also through set and apply."`
 	Plan    triggerPlanCmd    `cmd:"" help:"List the upcoming scheduled starts."`
 
 	Hold    plannedJobCmd  `cmd:"" help:"Hold one planned run, or one of its jobs, until it is released."`
@@ -139,7 +139,6 @@ func (c *triggerSetCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *json.RawMessage) error {
 		_, err := cli.Define(e, cl, c.DryRunFlag, client.TriggersPath, all[0].Name, all)
 		if err == nil {
-			cli.NoteSchedules(e, cl, all, c.DryRun)
 			*out = cli.Defined(e, cl, c.DryRunFlag, client.TriggersPath, all[0].Name, len(all))
 		}
 		return err

@@ -74,7 +74,7 @@ func (v *review) calendars(ctx context.Context) (list []ending, _ error) {
 		v.users = map[string][]resource.Link{}
 		v.step = current.Step
 	}
-	stored, err := v.replica.Store.Calendars(ctx)
+	stored, err := v.replica.ZonedCalendars(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -35,8 +35,16 @@ func (c *config) setChannels(docs []record.Doc) {
 	}
 }
 
+// watchChannels returns the stored channels. Each has the site's time zone, unless it names one.
 func watchChannels() *task.View[[]record.Doc] {
-	return task.WatchEach(alert.ClassChannel, func(d record.Doc) (record.Doc, error) { return d, nil })
+	return task.Watch(func(ctx context.Context, r *task.Replica, _ []record.Doc) ([]record.Doc, error) {
+		site, errSite := r.Zone(ctx)
+		docs, err := r.Records().Scan(ctx, alert.ClassChannel, record.Range{})
+		for i := range docs {
+			docs[i].Value = site.Document(docs[i].Value)
+		}
+		return docs, errors.Join(errSite, err)
+	}, task.Class(alert.ClassChannel), task.SiteZone)
 }
 
 func watchConfig() *task.View[*config] {

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/serve"
 )
@@ -34,7 +35,7 @@ func (s Service) calendars(ctx context.Context) ([]futago.Calendar, error) {
 	if err != nil {
 		return nil, err
 	}
-	return replica.Store.Calendars(ctx)
+	return replica.ZonedCalendars(ctx)
 }
 
 func (s Service) CalendarMonth(ctx context.Context, name string, of futago.Date) ([]futago.CalendarDay, error) {
@@ -51,4 +52,12 @@ func (s Service) CalendarMonth(ctx context.Context, name string, of futago.Date)
 		return nil, futago.Errorf(futago.CodeNotFound, "calendar %q does not exist", name)
 	}
 	return c.Month(of), nil
+}
+
+func (s Service) TimeZone(ctx context.Context) (sitezone.Zone, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return "", err
+	}
+	return replica.Zone(ctx)
 }

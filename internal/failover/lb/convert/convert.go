@@ -44,6 +44,7 @@ type converter struct {
 	Result
 	noted      map[Note]bool
 	scriptUser string
+	refusal    error // why a real server cannot be converted
 }
 
 var ipvsadmRule = regexp.MustCompile(`(?m)^\s*(ipvsadm\s+)?(-A|--add-service)\s`)
@@ -65,6 +66,9 @@ func Convert(file []byte, group string) (Result, error) {
 		return Result{}, err
 	}
 	slices.SortStableFunc(c.Notes, func(a, b Note) int { return cmp.Compare(a.Line, b.Line) })
+	if c.refusal != nil {
+		return c.Result, c.refusal
+	}
 	if len(c.Group.Resources) == 0 {
 		return c.Result, futago.Errorf(futago.CodeInvalid, "no virtual service could be converted, and no address").WithAction("pass the output of ipvsadm-save -n, or a keepalived.conf")
 	}
@@ -126,7 +130,10 @@ type realServer struct {
 	command    string // of its check
 }
 
-// addService completes a service with its real servers. The first one sets the forwarding method.
+// isLocal reports whether it is the director itself, to which no method forwards.
+func (s realServer) isLocal() bool { return s.Address.IsLoopback() }
+
+// addService completes a service with its real servers. The first one that is not local sets the forwarding method.
 func (c *converter) addService(line int, v futago.GroupVirtualService, servers []realServer) {
 	switch v.Scheduler {
 	case "fo":
@@ -142,10 +149,14 @@ func (c *converter) addService(line int, v futago.GroupVirtualService, servers [
 		c.note(line, "scheduler %s is not supported; using %s", v.Scheduler, futago.VirtualSchedulers[0])
 		v.Scheduler = ""
 	}
+	if i := slices.IndexFunc(servers, func(s realServer) bool { return !s.isLocal() }); i >= 0 {
+		v.Forwarding = cmp.Or(v.Forwarding, servers[i].forwarding)
+	}
 	for _, s := range servers {
 		v.Forwarding = cmp.Or(v.Forwarding, s.forwarding)
-		if s.forwarding != v.Forwarding {
-			c.note(s.line, "left out: real server %s uses %s, and a service has one forwarding method (%s)", s.Address, s.forwarding, v.Forwarding)
+		if s.forwarding != v.Forwarding && !s.isLocal() {
+			c.refusal = cmp.Or[error](c.refusal, futago.Errorf(futago.CodeInvalid, "line %d: real server %s uses %s, and a service has one forwarding method (%s)", s.line, s.Address, s.forwarding, v.Forwarding).
+				WithAction("give all its real servers the same method"))
 			continue
 		}
 		v.RealServers = append(v.RealServers, normalise(&v, s.RealServer))

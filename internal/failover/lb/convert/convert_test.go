@@ -18,7 +18,7 @@ import (
 const saved = `-A -t 192.0.2.20:80 -s wrr -p 300 -M 255.255.255.0
 -a -t 192.0.2.20:80 -r 192.0.2.31:80 -g -w 2
 -a -t 192.0.2.20:80 -r 192.0.2.32:80 -g -w 0 -x 100
--a -t 192.0.2.20:80 -r 192.0.2.33:80 -m -w 1
+-a -t 192.0.2.20:80 -r 192.0.2.33:80 -g -w 1
 -A -u [2001:db8::20]:53 -s mh
 -a -u [2001:db8::20]:53 -r [2001:db8::31]:5353 -m -w 1
 -A -f 7 -6 -s sh -b sh-fallback
@@ -91,11 +91,11 @@ func TestConvert(t *testing.T) {
 	}{
 		{saved, `
 - {name: tcp-192.0.2.20-80, virtual_service: {address: 192.0.2.20, port: 80, protocol: tcp, scheduler: wrr, forwarding: dr, persistence_timeout: 5m,
-    real_servers: [{address: 192.0.2.31, weight: 2}, {address: 192.0.2.32, weight: 0}]}}
+    real_servers: [{address: 192.0.2.31, weight: 2}, {address: 192.0.2.32, weight: 0}, {address: 192.0.2.33}]}}
 - {name: udp-2001-db8--20-53, virtual_service: {address: "2001:db8::20", port: 53, protocol: udp, scheduler: sh, forwarding: nat, real_servers: [{address: "2001:db8::31", port: 5353}]}}
 - {name: fwmark-7-IPv6, virtual_service: {address: "::", firewall_mark: 7, scheduler: sh, forwarding: tun, real_servers: [{address: "2001:db8::31"}]}}
 `, []string{
-			"line 1: option -M 255.255.255.0", "line 3: option -x 100", "line 4: left out", "line 5: scheduler mh", "line 9: left out", "line 10: left out",
+			"line 1: option -M 255.255.255.0", "line 3: option -x 100", "line 5: scheduler mh", "line 9: left out", "line 10: left out",
 			"192.0.2.20 is not a floating", "tcp-192.0.2.20-80 has no health", "udp-2001-db8--20-53: both hosts need IP forwarding", "2001:db8::20 is not", "udp-2001-db8--20-53 has no", "fwmark-7-IPv6: both hosts", "fwmark-7-IPv6 has no",
 		}},
 		{conf, `
@@ -248,4 +248,15 @@ func FuzzConvert(f *testing.F) {
 			t.Fatalf("it does not read back: %v\n%s", err, text)
 		}
 	})
+}
+
+func TestConvert_LeavesOutNoRealServer(t *testing.T) {
+	const rules = "-A -t 192.0.2.20:80 -s rr\n-a -t 192.0.2.20:80 -r %s:80 -g\n-a -t 192.0.2.20:80 -r 192.0.2.32:80 -m\n"
+	got, err := Convert(fmt.Appendf(nil, rules, "127.0.0.1"), "web")
+	if text := render(t, got.Group); err != nil || !strings.Contains(text, "forwarding: nat") || !strings.Contains(text, "192.0.2.32") {
+		t.Errorf("with a local server: got %s, %v", text, err)
+	}
+	if _, err := Convert(fmt.Appendf(nil, rules, "192.0.2.31"), "web"); err == nil {
+		t.Error("a service with two methods is converted")
+	}
 }

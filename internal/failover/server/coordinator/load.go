@@ -10,19 +10,21 @@ import (
 	"github.com/futago/futago/internal/failover/placement"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/task"
 )
 
 // stamp changes whenever something that load reads may have. The zero value equals no state.
 type stamp struct {
-	groups <-chan struct{}
-	others task.Revision
+	groups  <-chan struct{}
+	version clusterversion.Version
+	others  task.Revision
 }
 
 // load reads the committed pairs, groups and states, unless they are those of the last call.
 func (c *Coordinator) load(ctx context.Context, replica *task.Replica, last *stamp, fencers *sync.WaitGroup) error {
-	now := stamp{replica.Machine.GroupsChanged(), task.From(task.Nodes, c.devices).Revision(replica)}
+	now := stamp{replica.Machine.GroupsChanged(), replica.Machine.Version(), task.From(task.Nodes, c.devices).Revision(replica)}
 	if now == *last {
 		return nil
 	}
@@ -45,6 +47,7 @@ func (c *Coordinator) load(ctx context.Context, replica *task.Replica, last *sta
 	c.takePairs(site.Pairs)
 	for _, p := range c.all() {
 		p.take(site)
+		p.world.UndoesMoves = now.version >= clusterversion.V9
 		p.masker = runoutput.NewMasker(secrets[p.Name])
 	}
 	c.takeNodes(site, index)

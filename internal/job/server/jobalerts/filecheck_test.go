@@ -135,7 +135,7 @@ func TestSimJobOnAnotherNodeNeedsAFreshCheck(t *testing.T) {
 		b.deliver("a.csv")
 		b.wantStart(openSession(b.Sim, "u"))
 		id := b.play("load n2")
-		mustPaste(b.Sim, "retry "+id)
+		id = mustPaste(b.Sim, "retry "+id).Session
 		b.wantStart(id)
 		b.put("a.csv")
 		b.wantStop(id, "has been replaced")
@@ -144,7 +144,7 @@ func TestSimJobOnAnotherNodeNeedsAFreshCheck(t *testing.T) {
 		id = openSession(b.Sim, "u")
 		b.cutOff.Store(true)
 		b.wantStop(id, "the agent of n1 does not answer")
-		mustPaste(b.Sim, "retry "+id)
+		id = mustPaste(b.Sim, "retry "+id).Session
 		b.overwrite("a.csv")
 		time.AfterFunc(time.Second, func() { b.cutOff.Store(false) }) // the verdicts from before the change come too
 		b.wantStop(id, "has changed")

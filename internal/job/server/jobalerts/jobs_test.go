@@ -196,7 +196,7 @@ func TestSimMissedStarts(t *testing.T) {
 				wantNotices(s, ops, "job-not-started", raised) // nor does a start make up an earlier one
 				setUnit(s, strings.Replace(slow, "approval: {question: 'B?'}", "on: n1, run: {command: x}", 1))
 				s.AddNodes("n1")
-				for _, e := range work.ToContinue(listed(s, "edit"), false) {
+				for _, e := range work.ToRetry(listed(s, "edit")) {
 					id, err := tryContinue(s, e.ID, work.WorkOperation{})
 					s.Must(err)
 					play(s, id)

@@ -27,7 +27,8 @@ func (r *round) overruns(ctx context.Context, open []futago.SessionHead, overdue
 		if overdue[unit] || r.Env.Now().Sub(h.StartedAt) < turnGrace {
 			continue
 		}
-		if h.Trigger.Kind != "schedule" && !slices.ContainsFunc(enabled, func(t watchedTrigger) bool { return t.skipsFor(h.Unit) }) {
+		isScheduled := slices.ContainsFunc(enabled, func(t watchedTrigger) bool { return t.Schedule != nil && t.Start.Unit == h.Unit })
+		if h.Trigger.Kind != "schedule" && !isScheduled {
 			continue
 		}
 		s, err := r.session(ctx, h.ID)
@@ -37,9 +38,11 @@ func (r *round) overruns(ctx context.Context, open []futago.SessionHead, overdue
 		if s == nil {
 			continue
 		}
-		overrun, err := r.isOverrun(ctx, s, &h)
-		if err != nil {
-			return err
+		overrun := r.hasKeptSkipping(s, &h, enabled)
+		if !overrun && (h.Trigger.Kind == "schedule" || slices.ContainsFunc(enabled, func(t watchedTrigger) bool { return t.skipsFor(h.Unit) })) {
+			if overrun, err = r.isOverrun(ctx, s, &h); err != nil {
+				return err
+			}
 		}
 		if !overrun {
 			continue
@@ -60,6 +63,22 @@ func (r *round) overruns(ctx context.Context, open []futago.SessionHead, overdue
 // skipsFor reports whether the trigger leaves out its due times while any session of a unit is open.
 func (t *watchedTrigger) skipsFor(unit futago.JobID) bool {
 	return t.IfBusy == batch.SkipIfBusy && t.Start.Unit == unit
+}
+
+// hasKeptSkipping reports whether a session has held back a schedule of its unit for turnGrace.
+func (r *round) hasKeptSkipping(s *session, h *futago.SessionHead, enabled []watchedTrigger) bool {
+	start := &s.stored.Start
+	if !start.SafeDefaults || start.Unit.Parallel || start.Unit.Alone || len(h.Persons) > 0 || h.Whole.Held {
+		return false
+	}
+	return slices.ContainsFunc(enabled, func(t watchedTrigger) bool {
+		if t.compiled == nil || t.Schedule == nil || t.Start.Unit != h.Unit {
+			return false
+		}
+		firstSkipped := t.compiled.After(h.StartedAt)
+		sameInputs := h.Trigger.By == t.Name || len(work.DistinctInputs(start)) == 0
+		return sameInputs && !firstSkipped.IsZero() && r.Env.Now().Sub(firstSkipped) >= turnGrace
+	})
 }
 
 func delaySubject(key string) alert.Subject {

@@ -63,7 +63,7 @@ func TestSimRepeatedFailureIsOneAlert(t *testing.T) {
 			runDue(s, "u", "a n1")
 		}
 		a := wantSaid(s, "job-failed", "6 pieces of work", "futago job retry u --all")
-		if a.Work != first.Work || a.Ack == nil || a.Count != 6 || len(work.ToContinue(listed(s, "u"), false)) != 1 {
+		if a.Work != first.Work || a.Ack == nil || a.Count != 6 || len(work.ToRetry(listed(s, "u"))) != 1 {
 			s.Errorf("got %+v, want the first alert, acknowledged, and only the latest work to continue", a)
 		}
 		wantNotices(s, ops, "job-failed", "critical")

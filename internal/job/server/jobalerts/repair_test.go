@@ -144,7 +144,7 @@ func TestSimRetryAndAccept(t *testing.T) {
 		"accept one of two":       "run two ! a b; accept two > ERROR a, b; accept two a > x; open 1 still owed: b; retry two > b y; open 0",
 		"accept with its value":   "run odd; accept odd > b; open 0",
 		"several pieces":          "A=run u day ! b; run u ! c; retry u > ERROR 2 unfinished pieces; retry $A > b c; retry u > c; open 0",
-		"a later job":             "run m ! load; open 1 ran after the failure: mail; retry m > load; open 0",
+		"a later job":             "run m ! load; open 1 ran after the failure: mail; retry m > ERROR --from bill; retry m --from load > load mail; open 0",
 		"a clean-up":              "run shop ! check; retry shop ! check > stop check start; retry shop > stop check start copy; open 0",
 		"its preparation":         "run shop ! stop; retry shop > stop dump check start copy; open 0",
 		"after a clean-up":        "run shop ! copy; retry shop > copy; open 0",

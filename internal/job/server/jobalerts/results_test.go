@@ -144,7 +144,7 @@ func TestSimResultAfterAnOperation(t *testing.T) {
 				s.Set(alert.Routes, `{"name":"unit","keys":["u"],"channels":["unit"],"group_wait":"0s"}`)
 				s.Set(alert.Routes, `{"name":"inner","keys":["u/a"],"channels":["inner"],"group_wait":"0s"}`)
 				s.AddNodes("n1")
-				setUnit(s, "{id: u, notify: [failure], jobs: [{id: a, notify: [failure]"+run+", {id: b, when: "+c.when+run+", {id: c, when: {job: b}"+run+"]}")
+				setUnit(s, "{id: u, notify: [failure], decided_by: [c], jobs: [{id: a, notify: [failure]"+run+", {id: b, when: "+c.when+run+", {id: c, when: {job: b}"+run+"]}")
 				time.Sleep(time.Second)
 				id := runUnit(s, "u", "a n1", "b n1")
 				s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: id, Job: c.job, Verb: c.verb, Value: new(0), By: "test"}}))

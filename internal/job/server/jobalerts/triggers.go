@@ -57,8 +57,8 @@ type watchedTrigger struct {
 func watchTriggers() *task.View[[]watchedTrigger] {
 	calendars := task.WatchCalendars()
 	return task.Watch(func(ctx context.Context, r *task.Replica, _ []watchedTrigger) (list []watchedTrigger, _ error) {
-		stored, err1 := r.Store.Triggers(ctx)
-		definitions, err2 := r.Store.Calendars(ctx)
+		stored, err1 := r.ZonedTriggers(ctx)
+		definitions, err2 := r.ZonedCalendars(ctx)
 		times, err3 := calendars.Get(ctx, r)
 		nodes, err4 := r.Repository(ctx)
 		if err := errors.Join(err1, err2, err3, err4); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/server/ledger"
+	"github.com/futago/futago/internal/job/server/scheduler"
 	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -23,9 +24,13 @@ func (s Service) AddJob(ctx context.Context, actor service.Actor, add batch.Addi
 	if add.IfBusy == batch.SkipIfBusy && add.Cron == "" {
 		return added, futago.Errorf(futago.CodeInvalid, "if_busy: skip needs a schedule")
 	}
-	units := []futago.JobUnit{add.Unit()}
+	unit, err := s.unitOf(ctx, &add)
+	if err != nil {
+		return added, err
+	}
+	units := []futago.JobUnit{unit}
 	doubts, err := s.setUnits(ctx, actor, units, func(ctx context.Context) error {
-		if err := s.refuseOtherUnit(ctx, add.Unit()); err != nil {
+		if err := s.refuseOtherUnit(ctx, unit); err != nil {
 			return err
 		}
 		return s.addTrigger(ctx, &add, &added)
@@ -38,6 +43,27 @@ func (s Service) AddJob(ctx context.Context, actor service.Actor, add batch.Addi
 		added.Channels, added.Doubts = []string{}, append(added.Doubts, "cannot check who is notified: "+err.Error())
 	}
 	return added, nil
+}
+
+// unitOf returns the unit of an addition. If it exists, it keeps what an earlier release has written for the
+// same request, and the addition takes its time zone.
+func (s Service) unitOf(ctx context.Context, add *batch.Addition) (futago.JobUnit, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return futago.JobUnit{}, err
+	}
+	site, errSite := replica.Zone(ctx)
+	takesTurns, err := scheduler.HasSafeDefaults(ctx, replica)
+	stored, _ := s.sealedUnit(ctx, add.Name) // a new unit has none
+	if site.Or(add.TimeZone) == site.Or(stored.TimeZone) && stored.ID != "" {
+		add.TimeZone = stored.TimeZone
+	}
+	u := add.Unit()
+	u.Alone = u.Alone || stored.Alone || !takesTurns
+	if len(stored.Jobs) == 1 && stored.Jobs[0].Run != nil {
+		u.Jobs[0].Run.Strict = stored.Jobs[0].Run.Strict
+	}
+	return u, cmp.Or(errSite, err)
 }
 
 func cronWarningsOf(t *futago.Trigger) []string {
@@ -88,7 +114,7 @@ func (s Service) addTrigger(ctx context.Context, add *batch.Addition, added *bat
 		added.Next, _ = x.Outlook(futago.TriggerState{}, s.Env.Now())
 		return err
 	}
-	added.Disabled, stored.Disabled, stored.Revision = stored.Disabled, false, 0
+	added.Disabled, stored.Disabled, stored.Paused, stored.Revision = stored.Disabled, false, false, 0
 	if err == nil && !sameJSON(stored, *t) {
 		return futago.Errorf(futago.CodeConflict, "trigger %s exists with another definition", t.Name).
 			WithAction("change it with futago trigger edit %[1]s, and its job with futago job edit %[1]s", t.Name)

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/job/jobtext"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/server/remote"
@@ -52,21 +51,6 @@ func (s Service) doubts(ctx context.Context, u *futago.JobUnit) (list []string) 
 		}
 	}
 	return list
-}
-
-// textDoubts warns of the texts of a unit that is about to replace the stored one.
-func (s Service) textDoubts(ctx context.Context, u *futago.JobUnit) []string {
-	stored, _ := s.sealedUnit(ctx, u.ID) // a new unit has none
-	x, err := s.Repository(ctx)
-	if err != nil {
-		return nil // doubts reports it
-	}
-	return jobtext.Doubts(u, &stored, func(on string) jobtext.Place {
-		nodes := x.Members(futago.FacilityID(on))
-		_, scope := x.Scope(futago.FacilityID(on))
-		hasOthers := slices.ContainsFunc(nodes, func(n *futago.Node) bool { return n.Platform != futago.PlatformWindows })
-		return jobtext.Place{Scope: scope, Windows: len(nodes) > 0 && !hasOthers}
-	})
 }
 
 // eachPlace calls f for each node and scope that a job and those in it name. One that a

@@ -1,15 +1,18 @@
 package jobservice
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"time"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/engine"
+	"github.com/futago/futago/internal/job/jobtext"
 	"github.com/futago/futago/internal/job/server/scheduler"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 	"github.com/futago/futago/internal/text/credential"
 	"github.com/futago/futago/store"
 )
@@ -20,7 +23,7 @@ func (s Service) PlanJobs(ctx context.Context, start futago.JobStart, at time.Ti
 	if err != nil {
 		return nil, err
 	}
-	u, err := replica.Store.JobUnit(ctx, start.Unit)
+	u, err := replica.ZonedUnit(ctx, start.Unit)
 	if err != nil {
 		return nil, err
 	}
@@ -28,7 +31,7 @@ func (s Service) PlanJobs(ctx context.Context, start futago.JobStart, at time.Ti
 	if err != nil {
 		return nil, err
 	}
-	calendars, err := replica.Store.Calendars(ctx)
+	calendars, err := replica.ZonedCalendars(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -46,10 +49,16 @@ func (s Service) PlanJobs(ctx context.Context, start futago.JobStart, at time.Ti
 	if err != nil {
 		return nil, err
 	}
+	planned := futago.JobSession{ID: "plan", Unit: u, Job: start.Job, Given: manual.Variables, StartedAt: at, Trigger: manual.Cause, SafeDefaults: true}
+	if home, err := zone.Load(cmp.Or(u.TimeZone, "UTC")); err == nil {
+		filled := planned
+		filled.Day = at.In(home).Format(time.DateOnly)
+		if jobtext.FormatDates(&filled) == nil { // otherwise the plan shows the variables
+			planned.Unit = filled.Unit
+		}
+	}
 	w := planWorld{index: x, store: replica.Store, ctx: ctx}
-	steps, err := engine.Plan(&w, futago.JobSession{
-		ID: "plan", Unit: u, Job: start.Job, Given: manual.Variables, StartedAt: at, Trigger: manual.Cause,
-	}, calendars)
+	steps, err := engine.Plan(&w, planned, calendars)
 	if w.err != nil {
 		return nil, w.err
 	}

@@ -91,7 +91,7 @@ func (w *surroundings) warnings(st futago.TriggerStatus, now time.Time) []string
 	if st.Next.IsZero() && !st.Disabled && st.Problem == "" {
 		list = append(list, "it is not due within ten years")
 	}
-	name := cmp.Or(st.Schedule.TimeZone, w.definition(st.Schedule.Calendar).TimeZone)
+	name := w.zone.Or(cmp.Or(st.Schedule.TimeZone, w.definition(st.Schedule.Calendar).TimeZone))
 	ours, _ := zone.Load(name)
 	if hosts, _ := time.LoadLocation(name); ours != nil && hosts != nil {
 		if day := tzdata.Disagreement(ours, hosts, now); !day.IsZero() {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/calendar"
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
@@ -30,6 +31,7 @@ type surroundings struct {
 	definitions []futago.Calendar
 	units       []futago.JobUnit
 	nodes       *node.Index
+	zone        sitezone.Zone
 }
 
 // surroundings returns those of all triggers.
@@ -54,6 +56,9 @@ func (s Service) surroundingsOf(ctx context.Context, set []futago.Trigger) (w su
 	if w.nodes, err = replica.Repository(ctx); err != nil {
 		return w, err
 	}
+	if w.zone, err = replica.Zone(ctx); err != nil {
+		return w, err
+	}
 	seen := map[futago.JobID]bool{}
 	for _, t := range set {
 		if seen[t.Start.Unit] {
@@ -67,7 +72,7 @@ func (s Service) surroundingsOf(ctx context.Context, set []futago.Trigger) (w su
 			return w, err
 		}
 	}
-	list, err := replica.Store.Calendars(ctx)
+	list, err := replica.ZonedCalendars(ctx)
 	if err != nil {
 		return w, err
 	}
@@ -78,7 +83,7 @@ func (s Service) surroundingsOf(ctx context.Context, set []futago.Trigger) (w su
 
 // fit makes a trigger ready, and checks it against its unit.
 func (w *surroundings) fit(t futago.Trigger) (*trigger.Trigger, error) {
-	x, _, err := fitTrigger(t, w.calendars, w.units)
+	x, _, err := fitTrigger(w.zone.Trigger(t), w.calendars, w.units)
 	return x, err
 }
 
@@ -139,7 +144,7 @@ func (s Service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 		}
 		if x != nil {
 			st.Next, st.Warnings = x.Outlook(state, s.Env.Now())
-			st.Warnings = append(st.Warnings, earlyClocks(x, w.units, s.Env.Now())...)
+			st.Warnings = append(st.Warnings, texts(w.mistakes(t, s.Env.Now()))...)
 		}
 		st.Problem = cmp.Or(st.Problem, w.ended(t, cmp.Or(st.Next, s.Env.Now())))
 		st.Warnings = append(w.warnings(st, s.Env.Now()), st.Warnings...)
@@ -163,47 +168,24 @@ func (s Service) oldAgents(ctx context.Context, all []futago.Trigger) filecheck.
 	return filecheck.FindOld(agents)
 }
 
-// earlyClocks warns of the times of day that have passed when a trigger starts its unit, if that is among some.
-func earlyClocks(x *trigger.Trigger, units []futago.JobUnit, now time.Time) (list []string) {
-	i := slices.IndexFunc(units, func(u futago.JobUnit) bool { return u.ID == x.Start.Unit })
-	if i < 0 {
-		return nil
-	}
-	for _, f := range x.EarlyClocks(&units[i], now) {
-		list = append(list, fact.Text(f))
-	}
-	return list
-}
-
-// scheduleDoubts is earlyClocks for all stored schedules.
+// scheduleDoubts names the changed runs of the stored schedules that some units no longer fit.
 func (s Service) scheduleDoubts(ctx context.Context, units []futago.JobUnit) (list []string, _ error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return nil, err
 	}
-	records := replica.Store.Records()
-	all, errTriggers := kinds.TriggersOf(ctx, records, units)
+	all, err := kinds.TriggersOf(ctx, replica.Store.Records(), units)
 	if len(all) == 0 {
-		return nil, errTriggers
+		return nil, err
 	}
-	definitions, errCalendars := replica.Store.Calendars(ctx)
 	states, errStates := replica.Store.TriggerStates(ctx)
-	calendars, err := calendar.Compile(definitions)
 	for _, t := range all {
 		i := slices.IndexFunc(units, func(u futago.JobUnit) bool { return u.ID == t.Start.Unit })
-		if t.Schedule == nil || i < 0 {
-			continue
-		}
-		list = append(list, unfitRuns(&units[i], &t, triggerState(states, t.Name))...)
-		x, invalid := trigger.New(t, calendars)
-		if invalid != nil { // futago triggers reports it
-			continue
-		}
-		for _, text := range earlyClocks(x, units, s.Env.Now()) {
-			list = append(list, "trigger "+t.Name+": "+text)
+		if t.Schedule != nil && i >= 0 {
+			list = append(list, unfitRuns(&units[i], &t, triggerState(states, t.Name))...)
 		}
 	}
-	return list, cmp.Or(errTriggers, errCalendars, errStates, err)
+	return list, cmp.Or(err, errStates)
 }
 
 func (s Service) Trigger(ctx context.Context, name string) (t futago.Trigger, err error) {
@@ -224,7 +206,7 @@ func (s Service) Trigger(ctx context.Context, name string) (t futago.Trigger, er
 
 // SetTriggers sets triggers, all or none.
 func (s Service) SetTriggers(ctx context.Context, a service.Actor, list []futago.Trigger) ([]string, error) {
-	var overlaps []string
+	var stored []futago.Trigger
 	err := serve.SetObjects(ctx, s.Host, a, kinds.Triggers, func(ctx context.Context) ([]futago.Trigger, error) {
 		if err := checkPatterns(ctx, s, kinds.Triggers, list, func(t *futago.Trigger) string { return t.Name }); err != nil {
 			return nil, err
@@ -237,13 +219,12 @@ func (s Service) SetTriggers(ctx context.Context, a service.Actor, list []futago
 			}
 		}
 		if err == nil {
-			overlaps, err = s.overlapWarnings(ctx, &w, list)
+			stored, err = s.storedTriggers(ctx, list)
 		}
 		return sealed, err
 	})
 	if err == nil {
-		request := resource.RequestOf(ctx)
-		request.Notes = append(request.Notes, overlaps...)
+		s.followEdits(ctx, a, stored, list)
 	}
 	return nil, err
 }
@@ -253,7 +234,8 @@ func (s Service) prepareTrigger(ctx context.Context, w *surroundings, names secr
 	if t.Start, err = s.sealTrigger(ctx, names, *t); err != nil {
 		return err
 	}
-	if err := w.checkSkipping(t); err != nil {
+	before, _ := s.Trigger(ctx, t.Name) // a new one has none
+	if err := cmp.Or(s.keepPause(ctx, &before, t), w.checkSkipping(t)); err != nil {
 		return err
 	}
 	// One can be disabled also when it fits its unit no more.
@@ -263,9 +245,9 @@ func (s Service) prepareTrigger(ctx context.Context, w *surroundings, names secr
 	if x, err := w.fit(*t); err != nil && (x == nil || !t.Disabled && !assumed) {
 		return err
 	}
-	before, _ := s.Trigger(ctx, t.Name) // a new one has none
-	w.warnOfEdit(ctx, before, *t, s.Env.Now())
-	return nil
+	before.Disabled = false // enabling it changes no definition
+	_, err = refuseNew(w.mistakes(*t, s.Env.Now()), w.mistakes(before, s.Env.Now()))
+	return err
 }
 
 func (s Service) DeleteTrigger(ctx context.Context, a service.Actor, name string) error {
@@ -337,19 +319,6 @@ func (w *surroundings) skipped(start futago.JobStart, at time.Time) string {
 	return ""
 }
 
-// warnOfEdit tells the client what a trigger's new schedule does to its days.
-func (w *surroundings) warnOfEdit(ctx context.Context, before, next futago.Trigger, now time.Time) {
-	old, _ := trigger.New(before, w.calendars) // nil if it was not valid
-	x, u, _ := fitTrigger(next, w.calendars, w.units)
-	if u == nil {
-		return
-	}
-	for _, text := range x.Warnings(old, u, now) {
-		request := resource.RequestOf(ctx)
-		request.Notes = append(request.Notes, "trigger "+next.Name+": "+text)
-	}
-}
-
 // ChangePlannedRun commits a change as a transition of the trigger, so it cannot race with the run's start.
 func (s Service) ChangePlannedRun(ctx context.Context, a service.Actor, name string, op batch.PlanOperation) (run futago.PlannedStart, _ error) {
 	replica, err := s.Env.Replica()
@@ -359,18 +328,21 @@ func (s Service) ChangePlannedRun(ctx context.Context, a service.Actor, name str
 	states, errStates := replica.Store.TriggerStates(ctx) // first, so that a later change of the trigger is a conflict
 	t, errTrigger := replica.Store.Trigger(ctx, name)
 	units, errUnits := replica.Store.JobUnits(ctx)
-	definitions, err := replica.Store.Calendars(ctx)
-	if err := cmp.Or(errStates, errTrigger, errUnits, err); err != nil {
+	site, errSite := replica.Zone(ctx)
+	definitions, err := replica.ZonedCalendars(ctx)
+	if err := cmp.Or(errStates, errTrigger, errUnits, errSite, err); err != nil {
 		return run, err
 	}
 	calendars, err := calendar.Compile(definitions)
 	if err != nil {
 		return run, err
 	}
+	t = site.Trigger(t)
 	x, u, err := fitTrigger(t, calendars, units)
 	if err != nil {
 		return run, err
 	}
+	u.TimeZone = site.Or(u.TimeZone)
 	if op.Verb != "release" {
 		err = batch.CheckMarks(u, t.Start.Job, batch.Change{Skip: []futago.JobID{op.Job}})
 	}

@@ -69,7 +69,11 @@ func (s Service) setUnits(ctx context.Context, a service.Actor, list []futago.Jo
 				return nil, fmt.Errorf("unit %s: %w", u.ID, err)
 			}
 			sealed = append(sealed, prepared)
-			doubts = append(doubts, s.textDoubts(ctx, &u)...)
+			standing, err := s.checkMistakes(ctx, u)
+			if err != nil {
+				return nil, fmt.Errorf("unit %s: %w", u.ID, err)
+			}
+			doubts = append(doubts, standing...)
 		}
 		return sealed, checkQueues(ctx, s, list)
 	})

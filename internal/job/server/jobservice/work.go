@@ -65,7 +65,7 @@ func visitSuperseded(ctx context.Context, r record.Reader, visit func(*work.Day)
 }
 
 // SessionOutcomes visits the results of the stored sessions.
-func (s Service) SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, *futago.SessionJob)) error {
+func (s Service) SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, uint64, *futago.SessionJob)) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return err

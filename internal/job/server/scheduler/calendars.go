@@ -13,7 +13,7 @@ import (
 
 // ClosedToFile returns the closed calendars that would keep the session of an arrival from loading its file.
 func ClosedToFile(ctx context.Context, l ledger.Ledger, js *futago.JobSession) ([]string, error) {
-	definitions, err := l.Store.Calendars(ctx)
+	definitions, err := l.ZonedCalendars(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -86,7 +86,9 @@ func continueNested(ctx context.Context, l ledger.Ledger, js *futago.JobSession)
 	if e == nil || err != nil {
 		return err
 	}
+	inherited := js.Work.File
 	plan := e.Continue(js, members(l.Replica))
+	js.Work.File = inherited
 	if plan.Unknown != nil {
 		return workfact.Undecided.Error(futago.CodeInvalid, work.Names(plan.Unknown), e.Unit, e.ID)
 	}

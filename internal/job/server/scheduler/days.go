@@ -19,7 +19,7 @@ import (
 // ManualStarts returns a start for each requested day, as the unit's schedule would have made it.
 // At least one is not left out.
 func ManualStarts(ctx context.Context, replica *task.Replica, req batch.BusinessDays, now time.Time) (list []Manual, _ error) {
-	u, err := replica.Store.JobUnit(ctx, req.Unit)
+	u, err := replica.ZonedUnit(ctx, req.Unit)
 	if err != nil {
 		return nil, err
 	}
@@ -56,8 +56,8 @@ func ManualStarts(ctx context.Context, replica *task.Replica, req batch.Business
 
 // schedulesOf returns the schedules that start the requested job. Disabled ones count if there is no other.
 func schedulesOf(ctx context.Context, replica *task.Replica, u *futago.JobUnit, req batch.BusinessDays) (list []*trigger.Trigger, _ error) {
-	all, errTriggers := replica.Store.Triggers(ctx)
-	definitions, errCalendars := replica.Store.Calendars(ctx)
+	all, errTriggers := replica.ZonedTriggers(ctx)
+	definitions, errCalendars := replica.ZonedCalendars(ctx)
 	calendars, err := calendar.Compile(definitions)
 	if err := cmp.Or(errTriggers, errCalendars, err); err != nil {
 		return nil, err

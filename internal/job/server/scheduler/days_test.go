@@ -32,7 +32,7 @@ func TestSimRunsOfADay(t *testing.T) {
 		"a part and the whole":          "run P p/z; deny P z; !revive -; run Q p; !revive -; approve Q/ a; approve Q/ b; approve Q z; by P Q",
 		"a run that never began":        "run S k 01:00; run P p 06:00 S; !revive -; stop P p; revive -",
 		"only the second reaches the child": "run P q; deny P first; run Q q; approve Q first; approve Q/ a; deny Q/ b; !end P first; " +
-			"resume P q; approve Q/ b; by P Q; !resume P q",
+			"resume P q; approve NEW/ b; by P NEW; !resume P q",
 		"a cancelled range": "run S k; run T k 13:00 S; run U k 14:00 T; stop T k; !resume U k; resume T k; resume U k; state U waiting",
 		"a range continues": "run S k; run T k 13:00 S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
 	} {
@@ -99,6 +99,9 @@ func playAttempt(s *tasktest.Sim, ids map[string]string, w []string) error {
 		p, err := l.Scheduler.Operate(s.Context(), r, futago.JobOperation{Session: h.ID, Job: futago.JobID(w[2]), Verb: futago.JobVerb(w[0]), Value: map[string]*int{"end": new(0)}[w[0]]})
 		if err != nil {
 			return err
+		}
+		if start, ok := p.(*command.StartSession); ok {
+			ids["NEW"] = start.Session.ID
 		}
 		return s.Propose(p)
 	}

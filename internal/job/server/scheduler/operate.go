@@ -70,7 +70,7 @@ func (s *Scheduler) resume(ctx context.Context, r Request, session *batch.Sessio
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(refuseReplanned(ctx, l, session, s.env.Now()), refuseResume(ctx, l, e, session), refuseOtherFile(ctx, l, e.Record)); err != nil {
+	if err := cmp.Or(refuseReplanned(ctx, l, session, s.env.Now()), refuseResume(ctx, l, e, session), refuseOtherFile(ctx, l, e.Record), refuseUndone(ctx, l, e)); err != nil {
 		return nil, err
 	}
 	whole := cmp.Or(session.Start.Job, session.Start.Unit.ID)

@@ -173,6 +173,11 @@ func (x *repair) decide(ctx context.Context) (plan repairPlan, _ command.Proposa
 	if x.op.Unknown && x.e.Doubted() && len(x.e.Open) > 0 {
 		return plan, nil, refuseOpen(x.e, "")
 	}
+	if !x.accepts() && !x.op.Again && x.op.From == "" {
+		if err := refuseUndone(ctx, x.l, x.e); err != nil {
+			return plan, nil, err
+		}
+	}
 	if x.op.Unknown && len(x.e.Open) == 0 {
 		x.e.OweUnknown()
 	}
@@ -220,6 +225,24 @@ func (x *repair) situation(plan repairPlan) work.Repair {
 		NewValues:   len(x.op.Variables) > 0,
 		NewFileRule: x.file.check != nil && x.op.AsIs && !x.open,
 		Repeats:     x.op.From != "" || x.undone || plan.Undone != nil,
+		Ended:       x.latest != nil && !x.open && staysAsItIs(&x.latest.Start),
+	}
+}
+
+// staysAsItIs reports whether a session that has ended is repaired in a new one. A nested session is not,
+// because its parent continues only with it, nor one with a binding approval, which a new one would ask again.
+func staysAsItIs(s *futago.JobSession) bool {
+	binding := batch.First(&s.Unit.Job, func(j *futago.Job) bool { return j.Approval != nil && j.Approval.Binding })
+	return s.Trigger.Run == "" && binding == nil
+}
+
+// keepHolds gives a new attempt the holds that operators have set for the next turn of the latest one's jobs.
+func (x *repair) keepHolds(js *futago.JobSession) {
+	for i := 0; x.latest != nil && !x.open && i < len(x.latest.Jobs); i++ {
+		j := &x.latest.Jobs[i]
+		if def := batch.Find(&js.Unit.Job, j.Job); def != nil && j.WasHeld && j.Job != cmp.Or(js.Job, js.Unit.ID) {
+			def.Hold = true
+		}
 	}
 }
 
@@ -271,6 +294,9 @@ func (x *repair) prepareSession(ctx context.Context, plan *repairPlan) (futago.J
 	}
 	if plan.current {
 		plan.marks = marks(e.Record, &js)
+	}
+	if !plan.current {
+		x.keepHolds(&js)
 	}
 	if x.op.Again {
 		plan.Plan = work.New(&js).Continue(new(js), members(x.Replica))

@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -83,6 +84,43 @@ func refuseResume(ctx context.Context, l ledger.Ledger, e *ledger.Entry, s *batc
 	return err
 }
 
+// refuseUndone refuses to repeat a failed job if a later one may have undone its predecessor, also in the work around and within.
+func refuseUndone(ctx context.Context, l ledger.Ledger, e *ledger.Entry) error {
+	r, err := l.Stored(ctx, e.Parent)
+	for r != nil && err == nil {
+		if err = refuseUndoneIn(ctx, l, r); err == nil {
+			r, err = l.Stored(ctx, r.Parent)
+		}
+	}
+	for within := []*ledger.Entry{e}; len(within) > 0 && err == nil; within = within[1:] {
+		err = refuseUndoneIn(ctx, l, within[0].Record)
+		for _, job := range slices.Sorted(maps.Keys(within[0].Nested)) {
+			within = append(within, within[0].Nested[job])
+		}
+	}
+	return err
+}
+
+func refuseUndoneIn(ctx context.Context, l ledger.Ledger, r *work.Record) error {
+	ranAfter := r.StandingCleanups()
+	if len(ranAfter) == 0 {
+		return nil
+	}
+	latest, err := l.Session(ctx, r.Latest)
+	if latest == nil || err != nil {
+		return err
+	}
+	for _, j := range r.Jobs {
+		if j.Net || !j.Failed() || j.State == work.Done {
+			continue
+		}
+		if earlier := work.Predecessor(&latest.Start.Unit, j.Job); earlier != "" {
+			return workfact.NeedsFrom.Error(futago.CodeInvalid, work.Names(ranAfter), j.Job, earlier, r.ID)
+		}
+	}
+	return nil
+}
+
 // cautions names the jobs that have run after the failure of some work, or of that around it.
 func cautions(ctx context.Context, l ledger.Ledger, r *work.Record) (list []*futago.Fact, err error) {
 	for r != nil && err == nil {
@@ -141,7 +179,6 @@ func (p pastRun) note(req *batch.BusinessDays, day *batch.StartedDay) (runs bool
 		day.Note = fact.Text(workfact.LeftOut.New())
 	default:
 		day.Repeats = true
-		day.Note += "; " + fact.Text(workfact.Repeats.New(req.Unit, p.doneIn))
 	}
 	return !req.Missing
 }

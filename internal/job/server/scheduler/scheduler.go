@@ -167,7 +167,7 @@ func sessionID(id command.ID) string {
 
 // prepare is Prepare for a business day, or for the current one if day is empty.
 func (s *Scheduler) prepare(ctx context.Context, replica *task.Replica, id command.ID, start futago.JobStart, trigger futago.JobTrigger, day string) (none futago.JobSession, err error) {
-	u, err := replica.Store.JobUnit(ctx, start.Unit)
+	u, err := replica.ZonedUnit(ctx, start.Unit)
 	if err != nil {
 		return none, err
 	}
@@ -181,7 +181,7 @@ func (s *Scheduler) prepare(ctx context.Context, replica *task.Replica, id comma
 	if err := CheckSize(nodes, &u, start.Job); err != nil {
 		return none, err
 	}
-	calendars, err := replica.Store.Calendars(ctx)
+	calendars, err := replica.ZonedCalendars(ctx)
 	if err != nil {
 		return none, err
 	}
@@ -189,8 +189,12 @@ func (s *Scheduler) prepare(ctx context.Context, replica *task.Replica, id comma
 	if err != nil {
 		return none, err
 	}
+	migrated, err := HasSafeDefaults(ctx, replica)
+	if err != nil {
+		return none, err
+	}
 	js, err := engine.Prepare(futago.JobSession{
-		ID: sessionID(id), Unit: u, Job: start.Job, Trigger: trigger, Given: given, StartedAt: s.env.Now(),
+		ID: sessionID(id), Unit: u, Job: start.Job, Trigger: trigger, Given: given, StartedAt: s.env.Now(), SafeDefaults: migrated,
 	}, calendars)
 	if err != nil {
 		return js, err

@@ -47,6 +47,9 @@ func (s *Scheduler) StartByHand(ctx context.Context, r Request, req batch.Busine
 		if err != nil {
 			return batch.StartedDays{}, nil, err
 		}
+		if day.Repeats && !req.Again && !req.DryRun {
+			return batch.StartedDays{}, nil, workfact.DayIsDone.Error(futago.CodeInvalid, day.Day)
+		}
 		if js != nil && !req.DryRun {
 			js.After, previous = previous, js.ID
 			day.Session, out.ID = js.ID, cmp.Or(out.ID, js.ID)
@@ -167,7 +170,7 @@ func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start 
 	plan, refusal := continueIn(e, &next, l.Replica)
 	top := batch.Find(&js.Unit.Job, js.Job)
 	unfinished := e.Troubled && slices.ContainsFunc(e.Runnable(), func(j work.JobRecord) bool { return !j.Net && batch.Find(top, j.Job) != nil })
-	job, by := e.Within(func(id futago.JobID) bool { return runsJob(js, id) }).Progress()
+	job, _ := e.Within(func(id futago.JobID) bool { return runsJob(js, id) }).Progress()
 	switch {
 	case req.Missing && e.Waiver != nil && !e.Superseded():
 		day.Note = fact.Text(workfact.LeftWaived.New(e.ID))
@@ -180,13 +183,10 @@ func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start 
 	case req.Missing || (unfinished && !req.Again):
 		*js, day.Continues = next, e.ID
 		notes = append(notes, continues(e.Record, plan), redoes(plan), e.Caution())
-		err = cmp.Or(refusal, refuseOverlap(ctx, l, e))
+		err = cmp.Or(refusal, refuseOverlap(ctx, l, e), refuseUndone(ctx, l, e))
 	default:
 		e.Repeat(js)
 		day.Repeats = job != ""
-		if day.Repeats {
-			notes = append(notes, workfact.Repeats.New(job, by))
-		}
 	}
 	said := fact.All(notes...)
 	if said != nil {
@@ -226,7 +226,7 @@ func (s *Scheduler) Missed(ctx context.Context, replica *task.Replica, start fut
 
 // MissedAt is [Scheduler.Missed] for a start at an earlier time.
 func (s *Scheduler) MissedAt(ctx context.Context, replica *task.Replica, start futago.JobStart, miss work.Miss, state work.State, at time.Time) (*work.Record, error) {
-	u, err := replica.Store.JobUnit(ctx, start.Unit)
+	u, err := replica.ZonedUnit(ctx, start.Unit)
 	if err != nil {
 		return nil, err
 	}

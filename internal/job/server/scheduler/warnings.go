@@ -25,29 +25,11 @@ func Warnings(ctx context.Context, replica *task.Replica, js *futago.JobSession)
 	if i >= 0 {
 		list = append(list, workfact.EarlierOwed.New(unfinished[i].Day, unfinished[i].ID))
 	}
-	uncovered, err := uncoveredStart(ctx, replica, js)
-	if err != nil {
-		return nil, err
-	}
-	list = append(list, uncovered...)
 	if batch.ForDay(js.Trigger) { // a run that is still planned is refused
 		return list, nil
 	}
 	planned, err := plannedToday(ctx, replica, js)
 	return append(list, planned...), err
-}
-
-// uncoveredStart names a trigger that forbids overlaps, although its unit allows them.
-func uncoveredStart(ctx context.Context, replica *task.Replica, js *futago.JobSession) ([]*futago.Fact, error) {
-	if js.Unit.Alone || batch.ForDay(js.Trigger) { // a run for a day counts as its trigger's
-		return nil, nil
-	}
-	all, err := replica.Store.Triggers(ctx)
-	i := slices.IndexFunc(all, func(t futago.Trigger) bool { return t.Start.Unit == js.Unit.ID && t.Alone && !t.Disabled })
-	if i < 0 {
-		return nil, err
-	}
-	return []*futago.Fact{workfact.AloneByHand.New(all[i].Name, js.Unit.ID)}, err
 }
 
 // plannedToday names the schedules whose only run of a session's day is still to come.

@@ -26,7 +26,7 @@ type compiled struct {
 func watchTriggers() *task.View[*compiledSet] {
 	calendars := task.WatchCalendars()
 	return task.Watch(func(ctx context.Context, r *task.Replica, old *compiledSet) (*compiledSet, error) {
-		stored, err := r.Store.Triggers(ctx)
+		stored, err := r.ZonedTriggers(ctx)
 		if err != nil {
 			return nil, err
 		}

@@ -335,8 +335,15 @@ func (r *Runner) commit(ctx context.Context, a *activeTrigger, step trigger.Step
 		if e.Takes != "" && err == nil {
 			err = r.attach(ctx, a, e.Takes, &js)
 		}
+		skips := false
+		if err == nil {
+			skips, err = r.skipsTurn(ctx, a, &js)
+		}
 		switch futago.CodeOf(err) {
 		case "":
+			if skips {
+				break
+			}
 			e.Session, e.State.Session = &js, js.ID
 		case futago.CodeInvalid, futago.CodeNotFound:
 			fail(err)

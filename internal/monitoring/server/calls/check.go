@@ -44,12 +44,12 @@ func beat(ctx context.Context, r record.Reader, b *record.Batch, now time.Time) 
 
 // Checker judges the calls of a monitor on a node.
 func Checker(env task.Env, watch *outages.Watch, c *monitoring.Call, monitor string, node futago.FacilityID) monitoring.Checker {
-	expected, err := c.Expectation()
-	if err != nil {
-		return monitoring.Constant(err)
-	}
 	began := time.Now()
 	return func(ctx context.Context) monitoring.Result {
+		expected, err := expectation(ctx, env, *c)
+		if err != nil {
+			return monitoring.Constant(err)(ctx)
+		}
 		replica, err := env.Replica()
 		if err != nil {
 			return monitoring.Unknown(err.Error())
@@ -74,4 +74,18 @@ func Checker(env task.Env, watch *outages.Watch, c *monitoring.Call, monitor str
 		}
 		return monitoring.Result{monitoring.CallItem(monitoring.NoData, jobfact.CallUnissued.New(monitor))}
 	}
+}
+
+// expectation returns when a monitor's calls are due, in the site's time zone unless it names one.
+func expectation(ctx context.Context, env task.Env, c monitoring.Call) (none monitoring.Expectation, _ error) {
+	replica, err := env.Replica()
+	if err != nil {
+		return none, err
+	}
+	site, err := replica.Zone(ctx)
+	if err != nil {
+		return none, err
+	}
+	c.TimeZone = site.Or(c.TimeZone)
+	return c.Expectation()
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/fact/clusterfact"
@@ -99,6 +100,9 @@ func (s *state) problem(of *retention.BackupSchedule, now time.Time) (alert.Prio
 // Report adds the schedules to a status.
 func Report(ctx context.Context, r record.Reader, st *futago.ClusterStatus) {
 	schedules, err := retention.BackupSchedules.All(ctx, r)
+	if err == nil {
+		schedules, err = inSiteZone(ctx, r, schedules)
+	}
 	for i := 0; err == nil && i < len(schedules); i++ {
 		of := &schedules[i]
 		var s state
@@ -167,7 +171,10 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 	for err == nil {
 		var schedules []retention.BackupSchedule
 		if schedules, err = view.Get(ctx, replica); err == nil {
-			err = w.step(ctx, slices.DeleteFunc(slices.Clone(schedules), func(s retention.BackupSchedule) bool { return s.Disabled }))
+			schedules, err = inSiteZone(ctx, replica.Records(), schedules)
+		}
+		if err == nil {
+			err = w.step(ctx, slices.DeleteFunc(schedules, func(s retention.BackupSchedule) bool { return s.Disabled }))
 		}
 		if err != nil {
 			break
@@ -279,4 +286,16 @@ func (w *worker) finish(ctx context.Context, res result) error {
 		w.Env.Log.Warn("scheduled backup failed", "schedule", res.schedule, "err", res.err)
 	}
 	return w.store(ctx, res.schedule, s)
+}
+
+// inSiteZone returns a copy of some schedules in which each time of day has its zone.
+func inSiteZone(ctx context.Context, r record.Reader, schedules []retention.BackupSchedule) ([]retention.BackupSchedule, error) {
+	site, err := sitezone.Read(ctx, r)
+	schedules = slices.Clone(schedules)
+	for i, s := range schedules {
+		if s.At != "" {
+			schedules[i].TimeZone = site.Or(s.TimeZone)
+		}
+	}
+	return schedules, err
 }

@@ -34,7 +34,7 @@ const (
 type Options struct {
 	Keys resource.Keys
 	// Deliver prepares an order as for an agent.
-	Deliver func(*futago.RunOrder) error
+	Deliver func(*futago.RunOrder, futago.FacilityID) error
 	// File opens a part of what a granted transfer receives.
 	File func(ctx context.Context, run, part string) (io.ReadCloser, error)
 	// Logs keeps the whole output. It may be nil.

@@ -50,6 +50,9 @@ func (h *winrmHost) open(ctx context.Context, o *futago.RunOrder) error {
 		suffix, script := wincmd.Script(o.Command, o.Script, h.client.CodePage())
 		h.session.Script = "futago-" + h.session.Command + suffix
 		h.line, h.script = wincmd.Interpreter(o.Command)+" "+h.scriptPath(), script
+		if strings.Contains(o.Command, "$env:FUTAGO_SCRIPT") {
+			h.line = `set "FUTAGO_SCRIPT=` + strings.TrimPrefix(h.scriptPath(), `"`) + " && " + h.line
+		}
 	}
 	if err := cmp.Or(supported(o, h.user), wincmd.CheckLine(h.line, o.Env), wincmd.CheckLine(o.StopCommand, o.Env)); err != nil {
 		return err

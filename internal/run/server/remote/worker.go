@@ -109,7 +109,7 @@ func (w *worker) work(ctx context.Context) (err error) {
 func (w *worker) load(run *futago.Run) error {
 	w.order = run.Batch.Order
 	w.order.Run, w.order.Env = w.name, maps.Clone(w.order.Env)
-	err := w.o.Deliver(&w.order)
+	err := w.o.Deliver(&w.order, run.Facility)
 	secrets, sought := runoutput.Take(&w.order)
 	consumed.RemoveCheck(&w.order)
 	localise(&w.order, w.node)

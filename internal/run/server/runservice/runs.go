@@ -11,9 +11,11 @@ import (
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/run/server/runsecrets"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/text/wincmd"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -38,7 +40,13 @@ func (s Service) OrderRuns(ctx context.Context, a service.Actor, b futago.RunBat
 	if err := secrets.SealOrder(&b.Order); err != nil {
 		return o, err
 	}
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return o, err
+	}
 	b.StartBefore = b.StartBefore.UTC()
+	namesNoShell := b.Order.Command == "" || b.Order.Command == wincmd.PowerShell
+	b.Order.Strict = b.Order.Script != "" && namesNoShell && replica.Machine.Version() >= clusterversion.V9
 	return service.OrderedRuns{Runs: len(nodes), Unmanaged: unmanaged}, s.Propose(ctx, &command.OrderRuns{Batch: b, Nodes: nodes}, a)
 }
 

@@ -67,11 +67,12 @@ func (c *converter) calendar(where string, active, muted []string) (string, erro
 		wanted = append(wanted, "not-"+name)
 	}
 	out.Name, out.TimeZone = c.name("calendar", Prefix+strings.Join(wanted, "-")), cmp.Or(out.TimeZone, "UTC")
-	if _, err := calendar.Compile([]futago.Calendar{out}); err != nil {
+	list := []futago.Calendar{out}
+	if err := calendar.DropDeadRules(list); err != nil {
 		c.note(importer.LeftOut, where, "its time intervals, so it sends at all times: %v", err)
 		return "", nil
 	}
-	c.Calendars = append(c.Calendars, out)
+	c.Calendars = append(c.Calendars, list...)
 	return out.Name, nil
 }
 

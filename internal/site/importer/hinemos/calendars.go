@@ -49,7 +49,7 @@ func (c *converter) convertCalendars() {
 	})
 	c.each(c.byID("calendar", "calendarId", all), func(id string, e *element) {
 		list := c.calendarsOf(id, e, patterns)
-		if _, err := calendar.Compile(list); c.ok(err) {
+		if c.ok(calendar.DropDeadRules(list)) {
 			c.Calendars, c.calendars[id] = append(c.Calendars, list...), objectName(id)
 		}
 	})

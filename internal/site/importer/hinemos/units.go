@@ -133,6 +133,7 @@ func (u *unit) convert() {
 	u.releaseVariables()
 	u.protect()
 	u.out.Job, u.out.TimeZone = u.assemble(root), u.TimeZone
+	jobtext.KeepEarlierCourse(&u.out)
 	_, err := jobtext.Check(&u.out)
 	if u.ok(cmp.Or(u.out.Validate(), err)) {
 		u.subscribe(&u.out.Job)

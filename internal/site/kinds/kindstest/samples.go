@@ -17,6 +17,7 @@ var Samples = map[string]string{
 	"certificates":       `{"name":"x","dns_names":["c#.test"]}`,
 	"endpoints":          `{"name":"default","console_url":"https://c#.test"}`,
 	"tzdata-releases":    `{"name":"iana","version":"209#a","zones":"UEsFBgAAAAAAAAAAAAAAAAAAAAAAAA=="}`,
+	"sites":              `{"name":"default","time_zone":"Etc/GMT+#"}`,
 	"retention-policies": `{"name":"default","events":{"days":40#}}`,
 	"backup-schedules":   `{"name":"x","disabled":true,"directory":"$DIR","every":"24h","passphrase":"a long passphrase #"}`,
 	"pairs":              `{"name":"x","description":"#","nodes":["base","parent"]}`,

@@ -141,7 +141,7 @@ func (Empty) PastDays(context.Context, futago.Period, func(*work.Day)) ([]futago
 	return nil, nil
 }
 
-func (Empty) SessionOutcomes(context.Context, futago.Period, futago.JobID, func(futago.JobID, *futago.SessionJob)) error {
+func (Empty) SessionOutcomes(context.Context, futago.Period, futago.JobID, func(futago.JobID, uint64, *futago.SessionJob)) error {
 	return nil
 }
 

@@ -1,0 +1,31 @@
+package jobfact
+
+// The mistakes for which a unit or trigger is refused.
+var (
+	VariableInDefault = declare("variable-in-default", "variable other",
+		"the default value of {variable} has the variable {other}, but takes only those of the session and its trigger; write both variables where they are used",
+		"{variable} の既定値に変数 {other} がありますが、使えるのはセッションとトリガーの変数だけです。両方の変数を使用箇所に記述してください")
+	VariableInScript = declare("variable-in-script", "job variable line",
+		"job {job}: Futago does not fill in the variable {variable} in a script; pass it with {line}",
+		"ジョブ {job}: スクリプト内の変数 {variable} は置換されません。{line} で渡してください")
+	RelativeDirectory = declare("relative-directory", "job directory",
+		"job {job}: directory {directory} is not expanded; give an absolute path",
+		"ジョブ {job}: ディレクトリ {directory} は展開されません。絶対パスを指定してください")
+	UnexpandedPath = declare("unexpanded-path", "job name",
+		"job {job}: $ and ~ are not expanded in env; list all directories of {name}, or export it in the command",
+		"ジョブ {job}: env の $ と ~ は展開されません。{name} のディレクトリをすべて列挙するか、コマンド内で export してください")
+	ScheduleLacksZone = declare("schedule-lacks-zone", "unit zone site",
+		"unit {unit} is in {zone}, and the schedule would be in {site}; write time_zone: {zone} in the schedule, or {site} if you mean that",
+		"ユニット {unit} のタイムゾーンは {zone} ですが、スケジュールは {site} になります。スケジュールに time_zone: {zone}（意図どおりなら {site}）を記述してください")
+	UnitLacksZone = declare("unit-lacks-zone", "unit zone site",
+		"the schedule is in {zone}, and unit {unit} would take its business day from {site}; write time_zone: {zone} in the unit, or {site} if you mean that",
+		"スケジュールのタイムゾーンは {zone} ですが、ユニット {unit} の業務日は {site} で決まります。ユニットに time_zone: {zone}（意図どおりなら {site}）を記述してください")
+	// Mistake is one of them in a stored object.
+	Mistake = declare("mistake", "kind name cause", "{kind} {name}: {cause}", "{kind} {name}: {cause}")
+
+	KeepsToday = declare("keeps-today", "trigger at", "trigger {trigger} keeps today's run at {at}; to leave it out, use futago trigger cancel {trigger} next",
+		"トリガー {trigger} の本日の実行は {at} のままです。実行しない場合は futago trigger cancel {trigger} next を使ってください")
+	BeginsTomorrow = declare("begins-tomorrow", "trigger", "today's work is planned or done, so the new schedule of trigger {trigger} begins tomorrow",
+		"本日の作業は予定済みまたは実行済みのため、トリガー {trigger} の新しいスケジュールは明日から適用されます")
+	MovesWithSite = declare("moves-with-site", "zone names", "these name no time zone, and now follow {zone}: {names}", "次のものはタイムゾーンの指定がないため、今後は {zone} に従います: {names}")
+)

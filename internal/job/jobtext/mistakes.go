@@ -1,0 +1,85 @@
+package jobtext
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago/internal/fact/jobfact"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/text/lazy"
+)
+
+// Mistakes returns the texts of a unit that cannot do what they seem to. onWindows reports whether all nodes of a place run Windows.
+func Mistakes(u *futago.JobUnit, onWindows func(on string) bool) (list []*futago.Fact) {
+	for _, v := range u.Variables {
+		if v.Value == nil || v.Type == futago.JobTypeSecret {
+			continue
+		}
+		for _, name := range variablesIn(u, *v.Value) {
+			if !strings.HasPrefix(name, "session.") && !strings.HasPrefix(name, "trigger.") {
+				list = append(list, jobfact.VariableInDefault.New(v.Name, name))
+			}
+		}
+	}
+	batch.First(&u.Job, func(j *futago.Job) bool {
+		if j.Run == nil {
+			return false
+		}
+		for _, name := range variablesIn(u, j.Run.Script) {
+			if !j.Run.Passes(name) {
+				own := strings.ToUpper(strings.NewReplacer(".", "_", "-", "_", "@", "_").Replace(name))
+				list = append(list, jobfact.VariableInScript.New(j.ID, name, fmt.Sprintf(`env: {%s: "{{%s}}"}`, own, name)))
+			}
+		}
+		if !onWindows(j.On) {
+			list = append(list, unexpandedPaths(j)...)
+		}
+		return false
+	})
+	return list
+}
+
+// OnWindows returns the test for [Mistakes].
+func OnWindows(nodes *node.Index) func(on string) bool {
+	return func(on string) bool {
+		members := nodes.Members(futago.FacilityID(on))
+		return len(members) > 0 && !slices.ContainsFunc(members, func(n *futago.Node) bool { return n.Platform != futago.PlatformWindows })
+	}
+}
+
+// variablesIn returns the variables in a text that the unit declares or Futago provides.
+func variablesIn(u *futago.JobUnit, text string) (names []string) {
+	for _, p := range futago.ParseJobText(text) {
+		names = append(names, p.Variable)
+	}
+	for _, m := range filtered().FindAllStringSubmatch(text, -1) {
+		if dateFilter.MatchString(m[2]) {
+			names = append(names, m[1])
+		}
+	}
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return !u.HasVariable(name) })
+}
+
+var (
+	unexpanded  = lazy.MustCompile(`\$[{A-Za-z_]|(^|:)~`)
+	windowsPath = lazy.MustCompile(`^([A-Za-z]:[\\/]|\\\\)`)
+)
+
+// unexpandedPaths finds the paths that only a shell would complete.
+func unexpandedPaths(j *futago.Job) (list []*futago.Fact) {
+	dir := j.Run.Directory
+	if dir != "" && !strings.HasPrefix(dir, "/") && !strings.HasPrefix(dir, "{{") && !windowsPath.MatchString(dir) {
+		list = append(list, jobfact.RelativeDirectory.New(j.ID, dir))
+	}
+	for _, name := range slices.Sorted(maps.Keys(j.Run.Env)) {
+		if strings.HasSuffix(name, "PATH") && unexpanded.MatchString(j.Run.Env[name]) {
+			list = append(list, jobfact.UnexpandedPath.New(j.ID, name))
+		}
+	}
+	return list
+}

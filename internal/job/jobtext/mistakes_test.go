@@ -1,0 +1,28 @@
+package jobtext_test
+
+import (
+	"testing"
+
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/jobtext"
+	"github.com/futago/futago/internal/resource/yamljson"
+)
+
+func TestMistakes(t *testing.T) {
+	for run, refused := range map[string]bool{
+		`{command: x, env: {PATH: '/opt/bin:$PATH'}}`:      true,
+		`{command: x, directory: '~/app'}`:                 true,
+		`{script: 'echo {{DAY}}'}`:                         true,
+		`{script: 'echo {{DAY}}', env: {DAY: '{{DAY}}'}}`:  false,
+		`{script: 'docker ps --format "{{.Names}}"'}`:      false,
+		`{command: x, directory: /srv, env: {PW: 'a$bc'}}`: false,
+	} {
+		u, err := yamljson.ReadOne[futago.JobUnit]([]byte("{id: u, variables: [{name: DAY, ask: Day}], jobs: [{id: a, on: n1, run: " + run + "}]}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := jobtext.Mistakes(&u, func(string) bool { return false }); (len(got) > 0) != refused {
+			t.Errorf("%s: got %v", run, got)
+		}
+	}
+}

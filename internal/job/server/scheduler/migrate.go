@@ -1,0 +1,90 @@
+package scheduler
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"strings"
+
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/jobtext"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+const keepCourseStep = "job-defaults"
+
+// KeepCourse writes into each stored unit what it needs to behave as it did before 0.9.0.
+var KeepCourse = task.Migration{Name: keepCourseStep, Version: clusterversion.V9, Run: keepCourse}
+
+// HasSafeDefaults reports whether new sessions follow [futago.JobSession.SafeDefaults].
+func HasSafeDefaults(ctx context.Context, replica *task.Replica) (bool, error) {
+	migrated, err := record.Migrated(ctx, replica.Records(), keepCourseStep)
+	return migrated && replica.Machine.Version() >= clusterversion.V9, err
+}
+
+func keepCourse(ctx context.Context, m task.Migrating) error {
+	units, errUnits := m.Replica.Store.JobUnits(ctx)
+	triggers, errTriggers := m.Replica.Store.Triggers(ctx)
+	if err := cmp.Or(errUnits, errTriggers); err != nil {
+		return err
+	}
+	given := givenValues(units, triggers)
+	for _, u := range units {
+		before, _ := json.Marshal(u) // its types cannot fail
+		jobtext.KeepEarlierCourse(&u)
+		jobtext.KeepEncodedValues(&u, func(j *futago.Job, name string) []string { return storedValues(m, &u, j, name, given) })
+		if after, _ := json.Marshal(u); bytes.Equal(before, after) {
+			continue
+		}
+		// Its revision makes this a conflict if an operator has changed the unit meanwhile.
+		if err := m.Env.Propose(ctx, m.Replica, task.NewID(), &command.PutJobUnit{Unit: u}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// givenValues returns the variables that triggers and jobs give, by the unit that they start.
+func givenValues(units []futago.JobUnit, triggers []futago.Trigger) map[futago.JobID][]map[string]string {
+	given := map[futago.JobID][]map[string]string{}
+	for _, t := range triggers {
+		given[t.Start.Unit] = append(given[t.Start.Unit], t.Start.Variables)
+	}
+	for i := range units {
+		batch.First(&units[i].Job, func(j *futago.Job) bool {
+			if j.Start != nil {
+				given[j.Start.Unit] = append(given[j.Start.Unit], j.Start.Variables)
+			}
+			return false
+		})
+	}
+	return given
+}
+
+// storedValues returns the values of a job's variable that are part of the configuration.
+func storedValues(m task.Migrating, u *futago.JobUnit, j *futago.Job, name string, given map[futago.JobID][]map[string]string) (values []string) {
+	if own, ofNode := strings.CutPrefix(name, "node."); ofNode {
+		for _, n := range m.Replica.Machine.Index().Members(futago.FacilityID(j.On)) {
+			values = append(values, n.Variables[own])
+		}
+	}
+	for _, v := range u.Variables {
+		if v.Name == name {
+			values = append(append(values, v.Choices...), *cmp.Or(v.Value, new("")))
+		}
+	}
+	for _, variables := range given[u.ID] {
+		values = append(values, variables[name])
+	}
+	for i, value := range values {
+		if secret := futago.Secret(value); secret.Sealed() {
+			values[i], _ = m.Keys.Open(secret) // one that cannot be opened fails its job anyway
+		}
+	}
+	return values
+}
