@@ -14,7 +14,7 @@ declare -A need=(
 	[chromium]=chromium [keepalived]=keepalived [ipvsadm]=ipvsadm [systemd-analyze]=systemd [systemd-nspawn]=systemd-container
 	[prometheus-alertmanager]=prometheus-alertmanager [amtool]=prometheus-alertmanager [aiosmtpd]=python3-aiosmtpd
 	[haproxy]=haproxy [ssh]=openssh-client [sshd]=openssh-server [krb5kdc]=krb5-kdc [kadmind]=krb5-admin-server [slapd]=slapd
-	[prometheus]=prometheus [promtool]=prometheus [prometheus-node-exporter]=prometheus-node-exporter [victoria-metrics]=victoria-metrics [clickhouse-server]=clickhouse-server
+	[prometheus]=prometheus [promtool]=prometheus [prometheus-node-exporter]=prometheus-node-exporter [victoria-metrics]=victoria-metrics [clickhouse-server]=clickhouse-server [influxd]=influxdb
 	[rpcbind]=rpcbind [ganesha.nfsd]=nfs-ganesha [shellcheck]=shellcheck [monit]=monit [cron]=cron
 	[snmpd]=snmpd [dnsmasq]=dnsmasq-base [logrotate]=logrotate [mariadbd-safe]=mariadb-server [mariadb]=mariadb-client-core
 	[nginx]=nginx-light [prometheus-blackbox-exporter]=prometheus-blackbox-exporter [openssl]=openssl

@@ -2429,6 +2429,42 @@ components:
       required:
         - url
       type: object
+    DestinationStatus:
+      properties:
+        backlog:
+          description: How many items wait.
+          format: int64
+          minimum: 0
+          type: integer
+        name:
+          type: string
+        oldest:
+          description: The time of the oldest item that waits.
+          format: date-time
+          type: string
+        problem:
+          description: The message of its alert.
+          type: string
+        state:
+          description: "behind: its oldest item has waited for 15 seconds. losing and failing: it has the alert destination-gap or destination-failed."
+          enum:
+            - ok
+            - behind
+            - losing
+            - failing
+          type: string
+        unit:
+          description: What an item is. A batch has the samples of up to five seconds.
+          enum:
+            - events
+            - batches
+          type: string
+      required:
+        - name
+        - state
+        - backlog
+        - unit
+      type: object
     DestinationSyslogReceiver:
       additionalProperties: false
       properties:
@@ -19770,6 +19806,56 @@ paths:
         - alerts
       x-futago-permission: dependencies:write
       x-futago-role: operator
+  /api/v1/destination-status:
+    get:
+      description: Requires the role viewer.
+      operationId: destination-status
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/DestinationStatus"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List the backlog of each destination
+      tags:
+        - monitoring
+      x-futago-role: viewer
   /api/v1/destinations:
     get:
       description: Sorted by name. Requires the role viewer.

@@ -171,14 +171,14 @@ type Notified struct {
 	Lost     *Loss  `json:"lost,omitzero"`
 	// State outlasts the record of a message that ended as less than notified, but was not lost.
 	State string `json:"state,omitzero" enum:"did not run,partly notified"`
-	// Resent says that its message replaces one that was lost.
+	// Resent was written by releases up to 0.8.0.
 	Resent bool `json:"resent,omitzero"`
 	// Outdated says that a rule's alert has another text now than the channel got.
 	Outdated bool `json:"outdated,omitzero"`
 }
 
-// Loss says that a message was abandoned. It is sent again when the channel has another
-// revision, and once when the channel delivers again.
+// Loss says that the receiver refuses a message for its content. It is sent again when the channel has
+// another revision, or passes a test.
 type Loss struct {
 	Error    string `json:"error"`
 	Revision string `json:"revision"`

@@ -10,19 +10,20 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/replica/record"
 )
 
 const (
-	maxBackoff    = 5 * time.Minute
-	maxPause      = 30 * time.Second // after a busy reply without a time
-	maxRetryAfter = time.Hour
-	retrySpacing  = time.Second
+	maxBackoff = 5 * time.Minute
+	maxPause   = 30 * time.Second // between failed heartbeats or renewals
 
-	failingAfter  = 3               // failures of one message that raise channel-failing
-	failingStreak = 10              // or of any messages in a row
-	busyPatience  = 2 * time.Minute // in which a busy receiver is not yet failing
-	probeAfter    = 8               // failures in a row
+	failingAfter  = 3  // failures of one message that raise channel-failing
+	failingStreak = 10 // or of any messages in a row
+	probeAfter    = 8  // failures in a row
+
+	// maxBlindSplits is how often a message is halved while nothing shows that the fault lies in it.
+	maxBlindSplits = 2
 
 	giveUpAfter = 24 * time.Hour
 	// giveUpFailures keeps a clock that is ahead, or a day without a leader, from abandoning a message.
@@ -39,15 +40,9 @@ type Attempt struct {
 	Error string
 	// Credential names the fields with the credential that the receiver refused, if it did.
 	Credential string
-	// Permanent says that the receiver will never take this message.
-	Permanent bool
-	// Refused says that the receiver may object to this message's content.
-	Refused bool
+	peer.Failure
 	// Crashed says that the receiver failed in a way that an outage or the content can cause.
 	Crashed bool
-	// Busy, like RetryAfter, says that the receiver takes no message for now.
-	Busy       bool
-	RetryAfter time.Duration
 	// Partial says that some recipients have the message, and that the others never will.
 	Partial bool
 	// Removed says that the channel no longer exists.
@@ -55,8 +50,6 @@ type Attempt struct {
 	// Done names finished parts, and Only is the message's.
 	Done, Only []string
 }
-
-func (r *Attempt) busy() bool { return r.Busy || r.RetryAfter > 0 }
 
 func failingChannel(name string) Subject {
 	return Subject{Source: FromSystem, Name: "channel-failing", Key: name}
@@ -86,7 +79,8 @@ func (s *State) Record(now time.Time, r Attempt) {
 	}
 	progress := s.advance(now, q, d, r.Done)
 	if progress || ended {
-		q.progressAt, q.retryFrom, q.streak, d.failures = now, time.Time{}, 0, 0
+		q.receiver.Took()
+		q.hasDelivered, d.failures = true, 0
 	}
 	if a := s.open[failingChannel(r.Channel)]; a != nil && progress && d.recipients() != nil {
 		a.Partial = true
@@ -162,17 +156,11 @@ func (s *State) failing(now time.Time, r Attempt, partial bool) {
 		cause = alertfact.CheckCredential.New(cause, r.Credential)
 	}
 	subject := failingChannel(channel)
-	partial = partial && (s.open[subject] == nil || s.open[subject].Partial || s.open[subject].Quiet() || s.delivers(channel))
+	partial = partial && (s.open[subject] == nil || s.open[subject].Partial || s.open[subject].Quiet() || s.queueOf(channel).delivers())
 	s.signal(now, Signal{Subject: subject, Priority: Critical}.Saying(alertfact.ChannelFailing.New(channel, cause)))
 	if a := s.open[subject]; a != nil {
 		a.Partial = partial
 	}
-}
-
-// delivers reports whether the last attempt on a channel reached its receiver.
-func (s *State) delivers(channel string) bool {
-	q := s.outbox[channel]
-	return q != nil && q.streak == 0 && !q.progressAt.IsZero()
 }
 
 // working resolves channel-failing, unless another message still fails, or part of a failed one is untried.
@@ -186,40 +174,77 @@ func (s *State) working(now time.Time, channel string) {
 func (s *State) failed(now time.Time, q *queue, d *Delivery, r Attempt, progress bool) {
 	if !progress {
 		d.failures++
-		q.streak++
 	}
-	q.retryFrom, q.lastFailed, d.RetryAt = now.Add(retrySpacing), d.Number, now.Add(backoff(d.failures, maxBackoff))
-	failing := d.failures >= failingAfter || q.streak >= failingStreak
-	if r.busy() {
-		q.pausedUntil = now.Add(max(min(r.RetryAfter, maxRetryAfter), backoff(q.streak, maxPause)))
-		d.suspect = d.suspect || d.overtaken && d.failures >= probeAfter
-		if !d.suspect || d.RetryAt.Before(q.pausedUntil) {
-			d.RetryAt = q.pausedUntil
-		}
-		failing = failing && now.Sub(d.start) >= busyPatience && now.Sub(q.progressAt) >= busyPatience || r.RetryAfter > busyPatience
-	} else {
-		d.suspect = r.Permanent || r.Refused || d.overtaken && d.failures >= failingAfter
+	wasWorking := q.receiver.Failures == 0
+	q.receiver.Failed(now, r.Failure, &d.doubt)
+	q.lastFailed, d.RetryAt = d.Number, now.Add(backoff(d.failures, maxBackoff))
+	if q.receiver.Paused() {
+		s.pause(now, q, d, r)
+		return
 	}
-	if failing {
+	isRefused := r.Verdict == peer.Refused
+	d.suspect = isRefused || d.overtaken && d.failures >= failingAfter
+	isDivisible := len(d.Alerts) > 1 && len(d.Parts) == 0 && !s.traits[d.Channel].PerAlert
+	isUnacceptable := isRefused && !r.Forbidden && d.doubt.Unacceptable() && !isDivisible
+	if d.failures >= failingAfter || q.receiver.Failures >= failingStreak || isUnacceptable {
 		s.failing(now, r, d.recipients() != nil)
 	}
 	// Without another message to compare it with, only its halves can show where the fault lies.
-	probe := r.Crashed && d.failures >= failingAfter && d.Order == 0 && q.streak == d.failures
+	crashesAlone := r.Crashed && d.failures >= failingAfter && d.Order == 0 && q.receiver.Failures == d.failures
+	isAtFault := d.suspect && (wasWorking || d.overtaken && !isRefused)
+	mayBeAtFault := crashesAlone || isRefused && d.splits < maxBlindSplits && d.failures >= failingAfter
 	switch {
-	case (d.suspect || probe) && !r.busy() && !s.traits[d.Channel].PerAlert && s.splittable(d):
+	case isDivisible && (isAtFault || mayBeAtFault) && s.splittable(d):
 		s.split(now, d, d.Alerts[:len(d.Alerts)/2], d.Alerts[len(d.Alerts)/2:])
-	case r.Permanent && d.failures >= failingAfter, s.outdated(now, d):
+	case isUnacceptable:
 		s.abandon(now, d)
 	default:
-		s.store(Outbox, d)
+		s.keep(now, q, d)
 	}
 }
 
-// outdated reports whether a message has failed for too long. One about a problem that persists
-// never has, unless another recipient got it.
+// pause follows a reply that says that the receiver is busy, or refuses its credential.
+func (s *State) pause(now time.Time, q *queue, d *Delivery, r Attempt) {
+	d.suspect = d.suspect || d.overtaken && d.failures >= probeAfter
+	if !d.suspect || d.RetryAt.Before(q.receiver.PausedUntil) {
+		d.RetryAt = q.receiver.PausedUntil
+	}
+	if !q.hasDelivered && d.failures > q.receiver.Failures { // it has failed under an earlier leader too
+		q.receiver.FailingSince = d.start
+	}
+	if q.receiver.Stuck(now) {
+		s.failing(now, r, d.recipients() != nil)
+	}
+	s.keep(now, q, d)
+}
+
+// keep stores a message that has failed, unless it has expired. The ends of the problems that then stay untold expire with it.
+func (s *State) keep(now time.Time, q *queue, d *Delivery) {
+	if !s.outdated(now, d) {
+		s.store(Outbox, d)
+		return
+	}
+	untold := map[uint64]bool{}
+	for _, n := range d.pending() {
+		untold[n.ID] = n.Previous == "" && d.recipients() == nil
+	}
+	s.abandon(now, d)
+	for _, later := range slices.Clone(q.list) {
+		if !slices.ContainsFunc(later.Alerts, func(n Notice) bool { return !untold[n.ID] }) {
+			later.Error = d.Error
+			s.abandon(now, later)
+		}
+	}
+}
+
+// outdated reports whether a message has failed for too long. One about a problem that persists, or about the
+// end of one, never has, unless another recipient got it.
 func (s *State) outdated(now time.Time, d *Delivery) bool {
-	open := func(n Notice) bool { return s.live[n.ID] != nil && s.live[n.ID].Open() }
-	return now.Sub(d.start) > giveUpAfter && d.failures >= giveUpFailures && (d.recipients() != nil || !slices.ContainsFunc(d.pending(), open))
+	isOwed := func(n Notice) bool {
+		isOpen := s.live[n.ID] != nil && s.live[n.ID].Open()
+		return isOpen || n.Priority.Closes()
+	}
+	return now.Sub(d.start) > giveUpAfter && d.failures >= giveUpFailures && (d.recipients() != nil || !slices.ContainsFunc(d.pending(), isOwed))
 }
 
 func (s *State) finish(now time.Time, d *Delivery) {
@@ -268,7 +293,7 @@ func (s *State) split(now time.Time, d *Delivery, first, second []Notice) {
 	s.finish(now, d)
 	for i, notices := range [][]Notice{first, second} {
 		s.counters.Messages++
-		part := &Delivery{Number: s.counters.Messages, Message: d.Message, Order: d.place(), start: d.start}
+		part := &Delivery{Number: s.counters.Messages, Message: d.Message, Order: d.place(), start: d.start, splits: d.splits + 1}
 		part.ID, part.Alerts, part.Status = fmt.Sprint(d.ID, ".", i+1), notices, statusOf(notices)
 		s.outbox[d.Channel].add(part)
 		s.store(Outbox, part)

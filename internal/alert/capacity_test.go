@@ -69,7 +69,7 @@ func TestLeastImportantAlertsYield(t *testing.T) {
 
 func TestFloodLeavesSpaceInTheOutbox(t *testing.T) {
 	w := newWorld(t, atOnce)
-	w.broken = map[string]alert.Attempt{"ops": {Error: "down", Busy: true}}
+	w.broken = map[string]alert.Attempt{"ops": {Error: "down", Failure: busy(0)}}
 	raise := func(name string, key int) {
 		w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Subject: alert.Subject{Source: alert.FromRule, Name: name, Key: fmt.Sprint(key)}, Priority: alert.Critical}}})
 		w.commit()

@@ -129,7 +129,7 @@ func (s *State) Shift(by time.Duration) {
 		}
 	}
 	for _, q := range s.outbox {
-		shift(&q.pausedUntil, &q.retryFrom, &q.progressAt, &q.routine.at)
+		shift(append(q.receiver.Times(), &q.routine.at)...)
 		for _, d := range q.list {
 			shift(&d.RetryAt, &d.start)
 		}

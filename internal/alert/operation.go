@@ -59,6 +59,8 @@ type Request struct {
 	At time.Time `json:"at"`
 	// ByLink says that it came from the link in a message.
 	ByLink bool `json:"by_link,omitzero"`
+	// Channel stands instead of an operation. It names a channel that must send what waits, because it has passed a test.
+	Channel string `json:"channel,omitzero" since:"9"`
 }
 
 // Requests holds the requests that the engine has not processed yet.
@@ -92,6 +94,10 @@ func (r *Request) Targets(ctx context.Context, from record.Reader) (list []Alert
 // Operate processes a request and removes it.
 func (s *State) Operate(now time.Time, r Request) {
 	Requests.Delete(&s.batch, r.DocName())
+	if r.Channel != "" {
+		s.reopen(now, r.Channel)
+		return
+	}
 	var targets []*Alert
 	for _, id := range r.IDs {
 		a := s.live[id]

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -40,6 +41,8 @@ type Delivery struct {
 	failures  int       // attempts since the last progress
 	overtaken bool      // the channel accepted another message after this one failed
 	suspect   bool      // the fault seems to lie in this message, not in the channel
+	doubt     peer.Doubt
+	splits    int // that have led to it
 }
 
 // Split says that the alerts IDs went to the message First, and the others to First+1.
@@ -104,12 +107,10 @@ type queue struct {
 	list    []*Delivery             // oldest first
 	waiting map[Subject][]*Delivery // those with a pending notice, oldest first
 
-	pausedUntil time.Time // the receiver asked for that
-	retryFrom   time.Time // spaces the retries of different messages
-	progressAt  time.Time
-	streak      int // failed attempts since progressAt
-	lastFailed  uint64
-	routine     routine
+	receiver     peer.Receiver
+	hasDelivered bool // under this leader
+	lastFailed   uint64
+	routine      routine
 }
 
 func (s *State) queueOf(channel string) *queue {
@@ -202,11 +203,14 @@ func (q *queue) next(now time.Time) (_ *Delivery, only []string) {
 	}
 	list := slices.SortedStableFunc(slices.Values(q.list), byUrgency)
 	// A receiver that has been refusing one message for long may take another.
-	if q.streak >= probeAfter && q.streak%2 == 0 {
+	if q.receiver.Failures >= probeAfter && q.receiver.Failures%2 == 0 {
 		if i := slices.IndexFunc(list, func(d *Delivery) bool { return d.Number == q.lastFailed }); i >= 0 {
 			last := list[i]
 			list = append(slices.Delete(list, i, i+1), last)
 		}
+	}
+	if i := slices.IndexFunc(list, q.awaitsVerdict); i >= 0 {
+		list = slices.Insert(list, 0, list[i])
 	}
 	for _, d := range list {
 		if found, only := try(d); found != nil {
@@ -239,8 +243,18 @@ func sharedRecipients(d *Delivery, earlier []*Delivery) []string {
 	})
 }
 
+// delivers reports whether the last attempt reached the receiver.
+func (q *queue) delivers() bool { return q.hasDelivered && q.receiver.Failures == 0 }
+
+// awaitsVerdict reports whether a refused message goes next, because the receiver has just taken another.
+func (q *queue) awaitsVerdict(d *Delivery) bool { return d.doubt.Suspected() && q.delivers() }
+
 func (q *queue) ripe(now time.Time, d *Delivery) bool {
-	return d.Error == "" || passed(now, d.RetryAt, maxRetryAfter) && passed(now, q.retryFrom, retrySpacing)
+	if d.Error == "" || q.awaitsVerdict(d) {
+		return true
+	}
+	over := func(t time.Time) bool { return passed(now, t, peer.MaxRetryAfter) }
+	return over(d.RetryAt) && over(q.receiver.RetryAt) && (!d.suspect || over(q.receiver.ProbeAt))
 }
 
 // passed reports whether a deadline is over, or so far away that another clock must have set it.
@@ -252,7 +266,7 @@ func passed(now, deadline time.Time, longest time.Duration) bool {
 func (s *State) Ready(now time.Time) (list []Delivery) {
 	for _, channel := range slices.Sorted(maps.Keys(s.outbox)) {
 		q := s.outbox[channel]
-		if !passed(now, q.pausedUntil, maxRetryAfter) {
+		if !passed(now, q.receiver.PausedUntil, peer.MaxRetryAfter) {
 			continue
 		}
 		if d, due := s.routineMessage(now, channel); due {
@@ -267,8 +281,8 @@ func (s *State) Ready(now time.Time) (list []Delivery) {
 // PauseEnd returns when the next pause of a busy receiver ends, or the zero time.
 func (s *State) PauseEnd(now time.Time) (end time.Time) {
 	for _, q := range s.outbox {
-		if q.pausedUntil.After(now) && (end.IsZero() || q.pausedUntil.Before(end)) {
-			end = q.pausedUntil
+		if q.receiver.PausedUntil.After(now) && (end.IsZero() || q.receiver.PausedUntil.Before(end)) {
+			end = q.receiver.PausedUntil
 		}
 	}
 	return end
@@ -307,9 +321,26 @@ func (q *queue) endOf(problem Notice) time.Time {
 // Retry ends the backoff of a channel whose settings have changed.
 func (s *State) Retry(channel string) {
 	if q := s.outbox[channel]; q != nil {
-		q.pausedUntil, q.retryFrom, q.routine.at = time.Time{}, time.Time{}, time.Time{}
+		q.receiver.Resume()
+		q.routine.at = time.Time{}
 		for _, d := range q.list {
 			d.RetryAt = time.Time{}
 		}
 	}
+}
+
+// reopen follows a message that a channel has delivered outside the outbox, as in a test.
+// It sends what waits, and the open alerts whose messages were abandoned.
+func (s *State) reopen(now time.Time, channel string) {
+	q := s.queueOf(channel)
+	q.receiver.Took()
+	q.hasDelivered = true
+	s.Retry(channel)
+	for _, a := range s.live {
+		if i := a.notified(channel); i >= 0 && a.Open() && a.Notified[i].Lost != nil {
+			a.Notified[i].Lost.Revision = ""
+			s.touch(a)
+		}
+	}
+	s.working(now, channel)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -29,10 +30,24 @@ func (w *world) failingChannels() int {
 	return len(must(alert.List(w.t.Context(), &w.log, w.config.Nodes, alert.Query{Name: "channel-failing"}, nil)).Alerts)
 }
 
+var refusal = peer.Failure{Verdict: peer.Refused}
+
+func busy(wait time.Duration) peer.Failure { return peer.Failure{Verdict: peer.Busy, RetryAfter: wait} }
+
 func refuse(node string) func(alert.Delivery) alert.Attempt {
 	return func(d alert.Delivery) (a alert.Attempt) {
 		if slices.ContainsFunc(d.Alerts, func(n alert.Notice) bool { return n.Node == node }) {
-			a.Error, a.Refused = "403", true
+			a.Error, a.Failure = "403", peer.Failure{Verdict: peer.Refused, Forbidden: true}
+		}
+		return a
+	}
+}
+
+// reject is refuse with a status that can make a message unacceptable.
+func reject(node string) func(alert.Delivery) alert.Attempt {
+	return func(d alert.Delivery) (a alert.Attempt) {
+		if refuse(node)(d).Error != "" {
+			a.Error, a.Failure = "400", refusal
 		}
 		return a
 	}
@@ -128,40 +143,62 @@ func TestLimitIsExplained(t *testing.T) {
 	w.shows(2, "notified")
 }
 
-func TestAbandonedMessage(t *testing.T) {
+func TestMessageIsAbandonedOnlyIfAnotherIsTaken(t *testing.T) {
 	w := newWorld(t, pingOnly)
 	w.config.Traits = map[string]alert.Traits{"ops": {Revision: "1"}}
-	w.broken = map[string]alert.Attempt{"ops": {Error: "400", Permanent: true}}
-	w.play("a=critical; 1s; 2s", true)
+	attempts := 0
+	w.reply = func(d alert.Delivery) alert.Attempt {
+		attempts++
+		return reject("a")(d)
+	}
+	w.play("a=critical"+strings.Repeat("; 10s", 360), false)
+	w.shows(1, "failing on ops: 400")
+	if attempts > 20 {
+		t.Errorf("%d attempts in an hour", attempts)
+	}
+	w.play("b=critical > ops:b=critical", false)
 	w.shows(1, "not delivered on ops: 400")
 
-	// It is tried once more when the channel delivers again, and then only after a change.
-	attempts := 0
-	w.reply = func(d alert.Delivery) (a alert.Attempt) {
-		if d.Alerts[0].Node == "a" {
-			a, attempts = w.broken["ops"], attempts+1
-		}
-		return a
+	attempts = 0
+	w.play("b=warning > ops:b=warning; 1h", true)
+	if attempts != 1 {
+		t.Errorf("%d attempts, although only one message was new", attempts)
 	}
-	w.play("b=critical > ops:b=critical; 1s; 1s; 2s; b=warning > ops:b=warning; 1s; 1m", false)
-	if attempts != 3 {
-		t.Errorf("%d further attempts", attempts)
-	}
-	w.shows(1, "not delivered on ops: 400")
-	w.reply, w.broken = nil, nil
+	w.reply = nil
 	w.config.Traits["ops"] = alert.Traits{Revision: "2"}
 	w.play("1s > ops:a=critical", true)
 	w.shows(1, "notified")
+}
 
-	// An outage outlasts only the messages of problems that are over.
-	w.broken = map[string]alert.Attempt{"ops": {Error: "503"}}
-	w.play("gw=critical gw2=critical gw2=ok"+strings.Repeat("; 1h", 200), false)
+func TestPassedTestSendsWhatWaits(t *testing.T) {
+	w := newWorld(t, pingOnly)
+	w.config.Traits = map[string]alert.Traits{"ops": {Revision: "1"}}
+	w.reply = reject("a")
+	w.play("a=critical; b=critical > ops:b=critical", false)
+	w.shows(1, "not delivered on ops: 400")
+	w.reply, w.broken = nil, map[string]alert.Attempt{"ops": {Error: "429", Failure: busy(time.Hour)}}
+	w.play("gw=critical; 1m", false)
 	w.broken = nil
-	w.play("5m > ops:gw=critical", false)
+	w.Operate(w.now, alert.Request{Channel: "ops"})
+	w.play("0s > ops:gw=critical ops:a=critical", false)
+	if w.failingChannels() != 0 {
+		t.Error("the channel still fails")
+	}
+}
+
+func TestOutageOutlastsOnlyProblemsThatNobodyWasTold(t *testing.T) {
+	w := newWorld(t, pingOnly)
+	w.play("a=critical > ops:a=critical", false)
+	w.broken = map[string]alert.Attempt{"ops": {Error: "503"}}
+	w.play("a=ok gw=critical gw2=critical gw2=ok"+strings.Repeat("; 1h", 200), false)
+	w.broken = nil
+	if got := strings.Fields(w.step("5m")); !slices.Equal(slices.Sorted(slices.Values(got)), []string{"ops:a=ok", "ops:gw=critical"}) {
+		t.Errorf("sent %q", got)
+	}
 }
 
 func TestHeartbeatStopsWhileNobodyCanBeTold(t *testing.T) {
-	refused, down := alert.Attempt{Error: "400", Permanent: true}, alert.Attempt{Error: "503"}
+	refused, down := alert.Attempt{Error: "400", Failure: refusal}, alert.Attempt{Error: "503"}
 	partial := alert.Attempt{Error: "550", Partial: true, Done: []string{"ann"}}
 	for name, c := range map[string]struct {
 		mail, ops alert.Attempt
@@ -170,8 +207,8 @@ func TestHeartbeatStopsWhileNobodyCanBeTold(t *testing.T) {
 		"abandoned":       {refused, refused, false},
 		"down":            {down, down, false},
 		"mixed":           {refused, down, false},
-		"refused":         {alert.Attempt{Error: "403", Refused: true}, refused, false},
-		"a long pause":    {alert.Attempt{Error: "429", RetryAfter: time.Hour}, refused, false},
+		"refused":         {alert.Attempt{Error: "403", Failure: refusal}, refused, false},
+		"a long pause":    {alert.Attempt{Error: "429", Failure: busy(time.Hour)}, refused, false},
 		"one works":       {refused, alert.Attempt{}, true},
 		"some recipients": {partial, refused, true},
 	} {

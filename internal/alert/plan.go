@@ -210,10 +210,10 @@ func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 
 // news returns the reason why what a channel last heard of an alert is no longer true, or "".
 // It leaves out the alert's end, and a change that only concerns its data.
-func (s *State) news(p *policy, a *Alert, n Notified) string {
+func (p *policy) news(a *Alert, n Notified) string {
 	traits := p.Traits[n.Channel]
 	switch {
-	case n.Lost != nil && a.Open() && (n.Lost.Revision != traits.Revision && traits.Revision != "" || !n.Resent && s.delivers(n.Channel)):
+	case n.Lost != nil && a.Open() && n.Lost.Revision != traits.Revision && traits.Revision != "":
 		return "new"
 	case n.Repeats < a.Repeats,
 		traits.Job && a.Flapping && a.Open() && !a.Quiet() && a.ChangedAt.After(n.At) && !a.ChangedAt.After(p.now): // only people are spared each flap
@@ -267,7 +267,7 @@ func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, with
 	last, traits := p.route(n.Route), p.Traits[n.Channel]
 	reason := ""
 	if !withheld {
-		reason = s.news(p, a, n)
+		reason = p.news(a, n)
 	}
 	if !withheld && reason == "" {
 		list = append(p.dataNotices(a, n, routes), s.ownerNotices(p, a, n, routes)...)

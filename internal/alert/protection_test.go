@@ -33,7 +33,7 @@ func TestSharesHideNoNewFault(t *testing.T) {
 		}
 
 		w = newWorld(t, atOnce)
-		w.broken = map[string]alert.Attempt{"ops": {Error: "busy", RetryAfter: time.Minute}}
+		w.broken = map[string]alert.Attempt{"ops": {Error: "busy", Failure: busy(time.Minute)}}
 		for i := range 900 {
 			w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Subject: alert.Subject{Source: alert.FromRule, Name: "noise", Key: fmt.Sprint(i)}, Priority: alert.Warning}}})
 			w.commit()

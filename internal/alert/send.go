@@ -220,7 +220,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 			if o.Repeats > next && !job && !d.route.Strict {
 				n.saying(alertfact.Unnotified.New(Said(n.Source, n.Message, n.Fact), o.Repeats-next, a.ID))
 			}
-			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, NoData: n.NoData, Owner: n.Owner, Group: n.Group, At: now, Repeats: o.Repeats, Delivery: m.Number, Resent: resent})
+			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, NoData: n.NoData, Owner: n.Owner, Group: n.Group, At: now, Repeats: o.Repeats, Delivery: m.Number})
 			a.Notified[len(a.Notified)-1].Outdated = s.outdates(a, o.Message)
 		}
 		if !at.Equal(a.Since) {

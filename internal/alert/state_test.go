@@ -318,7 +318,7 @@ func TestFlapping(t *testing.T) {
 
 func TestFailingChannel(t *testing.T) {
 	w := newWorld(t, "routes: [{name: r, channels: [mail, ops], group_wait: 0s}]")
-	w.broken = map[string]alert.Attempt{"mail": {Error: "refused", RetryAfter: time.Minute}}
+	w.broken = map[string]alert.Attempt{"mail": {Error: "refused", Failure: busy(time.Minute)}}
 	w.play("a=critical > ops:a=critical; 59s; 1s a=ok > ops:a=ok; 1m > ops:mail=critical", true)
 	if why := fmt.Sprint(must(alert.Explain(t.Context(), &w.log, 1)).History); !strings.Contains(why, "x-1 is being retried; attempt 3 failed: refused") {
 		t.Error(why)
@@ -326,10 +326,10 @@ func TestFailingChannel(t *testing.T) {
 	w.broken = nil
 	w.play("1m > mail:a=critical mail:a=ok ops:mail=ok", true)
 
-	w.broken = map[string]alert.Attempt{"mail": {Error: "too large", Permanent: true}}
+	w.broken = map[string]alert.Attempt{"mail": {Error: "too large", Failure: refusal}}
 	w.play("b=critical > ops:b=critical; 1s; 2s > ops:mail=critical", true)
 	w.broken = nil
-	w.play("b=ok > mail:b=ok ops:b=ok ops:mail=ok", true)
+	w.play("1m > mail:b=critical ops:mail=ok", true)
 }
 
 // TestStorm sends the largest valid inputs, with failovers between any two commits.

@@ -1,7 +1,6 @@
 package alert_test
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/futago/futago/internal/alert"
@@ -25,14 +24,14 @@ func TestJobMessagesKeepTheirOrderInAnOutage(t *testing.T) {
 }
 
 func TestQueuedStartDoesNotHideALostFailure(t *testing.T) {
-	w := newWorld(t, jobsOnly)
-	w.broken = map[string]alert.Attempt{"ops": {Error: "400", Permanent: true}}
+	w := newWorld(t, "routes: [{name: r, alerts: ['job-*', ping], priorities: [info, critical], channels: ops, group_wait: 0s}]")
+	w.reply = reject("")
 	w.config.Traits = map[string]alert.Traits{"ops": {Revision: "1"}}
 	w.job("job-result", alert.Critical)
 	w.step("0s")
 	w.job("job-started", alert.Info)
-	w.play("1s"+strings.Repeat("; 10s", 8), false)
+	w.play("1s; a=critical > ops:a=critical", false)
 	w.shows(1, "not delivered on ops: 400")
-	w.broken, w.config.Traits["ops"] = nil, alert.Traits{Revision: "2"}
-	w.play("1s > ops:load=critical", true)
+	w.reply, w.config.Traits["ops"] = nil, alert.Traits{Revision: "2"}
+	w.play("1m > ops:load=info ops:load=critical", true)
 }

@@ -137,11 +137,11 @@ func TestLostCauseWithholdsNothing(t *testing.T) {
 	w := newWorld(t, atOnce+"dependencies: [{name: d, on: a, parents: gw}]")
 	w.reply = func(d alert.Delivery) (a alert.Attempt) {
 		if d.Alerts[0].Node == "gw" {
-			a = alert.Attempt{Error: "refused", Permanent: true}
+			a = alert.Attempt{Error: "refused", Failure: refusal}
 		}
 		return a
 	}
-	w.play("a=critical gw=critical; 1s; 2s", false)
+	w.play("a=critical gw=critical; 1s; b=critical > ops:b=critical", false)
 	if got := w.step("1m"); got != "ops:a=critical" {
 		t.Errorf("sent %q", got)
 	}

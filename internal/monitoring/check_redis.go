@@ -35,9 +35,10 @@ const redisPort = 6379
 
 // The items of a Redis check, besides the server itself.
 const (
-	RedisSaveKey   = "save"
-	RedisMasterKey = "master"
-	RedisWritesKey = "writes"
+	RedisSaveKey    = "save"
+	RedisMasterKey  = "master"
+	RedisWritesKey  = "writes"
+	RedisClusterKey = "cluster"
 )
 
 func (r *Redis) validate() error {

@@ -98,7 +98,7 @@ var shippedQueries = map[string]shippedQuery{
 	"postgresql-replication":  {metric: "lag_seconds", measure: "replication-lag", noData: "postgresql-not-streaming", failed: "postgresql-replication"},
 	"postgresql-databases":    {metric: "wraparound_percent", measure: "transaction-ids"},
 	"postgresql-archiving":    {failed: "postgresql-archiving"},
-	"postgresql-slots":        {metric: "retained_bytes", measure: "slot"},
+	"postgresql-slots":        {metric: "retained_bytes", measure: "slot", failed: "postgresql-slot-lost"},
 	"mariadb-connections":     {metric: "used_percent", measure: "connections"},
 	"mariadb-transactions":    {metric: "oldest_seconds", measure: "oldest-transaction", dump: "mariadb-dump"},
 	"mariadb-databases":       {noData: "mariadb-hidden"},

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/promalert"
@@ -104,6 +105,10 @@ func (v limited) WalkSNMP(ctx context.Context, q device.WalkRequest) (device.Wal
 
 func (v limited) PrometheusReceiver() (promalert.Receiver, error) {
 	return v.next.PrometheusReceiver()
+}
+
+func (v limited) DestinationStatus(context.Context) ([]destination.Status, error) {
+	return nil, v.Closed("DestinationStatus")
 }
 
 func (v limited) SeriesCensus(context.Context) (timeseries.Census, error) {

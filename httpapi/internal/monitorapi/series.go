@@ -9,10 +9,16 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/site/service"
 )
 
 func seriesRoutes(r routes) {
+	rest.Handle(r, huma.Operation{
+		OperationID: "destination-status", Path: destination.StatusPath, Tags: []string{"monitoring"}, Summary: "List the backlog of each destination",
+	}, rest.Only(futago.RoleViewer), func(ctx context.Context, monitors service.Monitors, _ *rest.Consistent) ([]destination.Status, error) {
+		return monitors.DestinationStatus(ctx)
+	})
 	rest.Handle(r, huma.Operation{
 		OperationID: "top-series", Path: timeseries.UsagePath, Tags: []string{"monitoring"}, Summary: "List who has the most series",
 		Description: "The leader counts them, so a standby forwards the request.", Middlewares: huma.Middlewares{r.AtLeader},

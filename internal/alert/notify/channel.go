@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/futago"
+	neighbour "github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/tzdata/zone"
 	"github.com/futago/futago/internal/run/runoutput"
@@ -150,16 +151,19 @@ var Channels = resource.Declare(resource.Declaration[Channel]{
 // with backoff.
 type Failure struct {
 	Err error
-	// Permanent says that the receiver will never take this message.
-	Permanent bool
+	neighbour.Failure
 	// Partial says that some recipients have it, so it must not be sent again.
 	Partial bool
 	// Done names the parts that were accepted so far. The next attempt gets them as
 	// Message.Done, and leaves them out.
-	Done       []string
-	RetryAfter time.Duration
+	Done []string
 	// Status is that of an HTTP reply.
 	Status int
+}
+
+// refusedContent is the failure of a message that cannot be worded, or whose values are invalid.
+func refusedContent(err error) *Failure {
+	return &Failure{Err: err, Failure: neighbour.Failure{Verdict: neighbour.Refused}}
 }
 
 func (f *Failure) Error() string { return f.Err.Error() }

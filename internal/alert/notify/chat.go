@@ -94,7 +94,12 @@ func (l *letter) chatPosts(limit int) []chatPost {
 // postChat sends one post to Slack or Teams.
 func (w *Webhook) postChat(ctx context.Context, l letter, text string) error {
 	if w.Preset == slack {
-		l.Text = cut(l.Subject+"\n"+text, maxChatText)
+		whole := l.Subject + "\n" + text
+		if text != l.Text || len(whole) > maxChatText { // the links were in what is left out
+			links := footer(&l)
+			whole = cut(strings.TrimSuffix(whole, "\n"), maxChatText-len(links)) + links
+		}
+		l.Text = whole
 		return w.postRendered(ctx, &l, fmt.Sprintf(slackBody, l.channel.Subject+l.channel.Text != ""))
 	}
 	l.Text = cut(text, maxChatText)

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -127,12 +126,4 @@ func causeOf(reply string, m *runoutput.Masker) string {
 		return ""
 	}
 	return ": " + cut(oneLine(m.Text(strings.ReplaceAll(reply, `\/`, "/"))), maxCause)
-}
-
-func retryAfter(header string) time.Duration {
-	if at, err := http.ParseTime(header); err == nil {
-		return time.Until(at)
-	}
-	seconds, _ := strconv.ParseInt(header, 10, 32)
-	return time.Duration(seconds) * time.Second
 }

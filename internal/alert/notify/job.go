@@ -83,16 +83,16 @@ func (j *Job) send(ctx context.Context, s *Sender, l *letter) error {
 		}
 		values, err := j.values(*l, n)
 		if err != nil {
-			return &Failure{Err: err, Permanent: true}
+			return refusedContent(err)
 		}
 		if n.MayRepeat {
 			values[lost.MayRepeat] = "true"
 		}
 		err = s.StartJob(ctx, fmt.Sprint(l.ID, "/", n.ID), futago.JobStart{Unit: j.Unit, Job: j.Job},
 			futago.JobTrigger{Kind: "event", By: "channel " + l.Channel, Values: values})
-		if code := futago.CodeOf(err); err != nil {
-			return &Failure{Err: err, Permanent: code == futago.CodeInvalid || code == futago.CodeNotFound} // a unit that runs alone is free later
+		if code := futago.CodeOf(err); code == futago.CodeInvalid || code == futago.CodeNotFound {
+			return refusedContent(err)
 		}
-		return nil
+		return err // a unit that runs alone is free later
 	})
 }

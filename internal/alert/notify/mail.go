@@ -120,7 +120,7 @@ func (m *Mail) send(ctx context.Context, s *Sender, l *letter) error {
 	if m.OAuth2 != nil {
 		token, err := s.token(ctx, l.channel, m.OAuth2)
 		if err != nil {
-			return &Failure{Err: err, Done: l.Done}
+			return err
 		}
 		attempt.options = append(attempt.options, mail.WithSMTPAuth(mail.SMTPAuthXOAUTH2), mail.WithPassword(token))
 	} else if m.User != "" {

@@ -18,6 +18,7 @@ import (
 	"github.com/leodido/go-syslog/v4/rfc5424"
 
 	"github.com/futago/futago/internal/alert"
+	neighbour "github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/resource/yamljson"
 )
 
@@ -110,7 +111,7 @@ func TestWebhook(t *testing.T) {
 		t.Errorf("got %v and %v, %v", first, second, err)
 	}
 
-	if f, ok := errors.AsType[*Failure](send(t, hook("/busy", ""))); !ok || f.Permanent || f.RetryAfter != 7*time.Second {
+	if f, ok := errors.AsType[*Failure](send(t, hook("/busy", ""))); !ok || f.Verdict == neighbour.Refused || f.RetryAfter != 7*time.Second {
 		t.Errorf("got %+v", f)
 	}
 	if send(t, hook("/moved", "")) == nil {

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
 
+	neighbour "github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/host/proxyerr"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
@@ -60,13 +61,18 @@ func (s *Sender) token(ctx context.Context, c *Channel, o *OAuth2) (string, erro
 		source = (&oauth2.Config{ClientID: id, ClientSecret: secret, Endpoint: oauth2.Endpoint{TokenURL: o.TokenURL}}).TokenSource(ctx, cached.token)
 	}
 	token, err := source.Token()
+	var failure neighbour.Failure
 	if e, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
+		failure = neighbour.OfHTTP(e.Response.StatusCode, e.Response.Header, e.Body)
+		if failure.Verdict == neighbour.Refused { // the request has nothing of a message
+			failure.Verdict = neighbour.Locked
+		}
 		cause := cmp.Or(strings.TrimSuffix(e.ErrorCode+": "+e.ErrorDescription, ": "), string(e.Body))
 		err = fmt.Errorf("the OAuth2 server replied %d%s", e.Response.StatusCode, causeOf(cause, c.masker(append(runoutput.BasicAuth(id, secret), cached.token.RefreshToken)...)))
 	}
 	if err != nil {
 		req, _ := http.NewRequestWithContext(ctx, http.MethodPost, o.TokenURL, nil) // the URL is valid
-		return "", proxyerr.Wrap(s.httpClient(c), req, err)
+		return "", &Failure{Err: proxyerr.Wrap(s.httpClient(c), req, err), Failure: failure}
 	}
 	if shared && (cached.unsaved || token.RefreshToken != cached.token.RefreshToken) {
 		cached.unsaved = !s.Replaced.Replace(ctx, string(o.RefreshToken), token.RefreshToken)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago/internal/alert"
+	neighbour "github.com/futago/futago/internal/host/peer"
 )
 
 // eachAlert is eachPart with one alert in each.
@@ -34,10 +35,12 @@ func (l *letter) eachPart(parts [][]alert.Notice, send func([]alert.Notice) erro
 		if !ok {
 			f = &Failure{Err: err}
 		}
-		if result == nil || !f.Permanent {
+		isRefused := f.Verdict == neighbour.Refused
+		if result == nil || !isRefused {
 			result = f
 		}
-		if !f.Permanent && (f.Status == 0 || f.Status == http.StatusTooManyRequests || f.Status > http.StatusInternalServerError || f.RetryAfter > 0) {
+		mayBeOfThePart := isRefused || f.Verdict == neighbour.Down && f.Status != 0 && f.Status <= http.StatusInternalServerError
+		if !mayBeOfThePart {
 			break
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	neighbour "github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/test/tier"
 )
 
@@ -91,6 +92,28 @@ func TestMail(t *testing.T) {
 	}
 }
 
+func TestMailServerWithLimits(t *testing.T) {
+	tier.Lab(t)
+	issuer := httptest.NewTLSServer(nil)
+	defer issuer.Close()
+	ca, ports, out := smtpd(t, issuer)
+	sendWith := func(password string) error {
+		settings := fmt.Sprintf("{ca: %q, mail: {from: f@example.com, servers: %s, to: limited@example.com, user: u, password: %s}}", ca, ports[1], password)
+		return new(Sender).Send(t.Context(), channel(t, settings), message())
+	}
+	for _, c := range []struct {
+		password string
+		want     neighbour.Verdict
+	}{{"changed", neighbour.Locked}, {"pw", neighbour.Busy}, {"pw", neighbour.Busy}, {"pw", neighbour.Refused}} {
+		if f, failed := errors.AsType[*Failure](sendWith(c.password)); !failed || f.Verdict != c.want {
+			t.Errorf("got %#v, want the verdict %d", f, c.want)
+		}
+	}
+	if err := sendWith("pw"); err != nil || !out.Scan() || !strings.HasPrefix(out.Text(), "password|limited@example.com|") {
+		t.Errorf("after the limits: %v, %s", err, out.Text())
+	}
+}
+
 func TestMailHasALinkForEachRecipient(t *testing.T) {
 	tier.Lab(t)
 	issuer := httptest.NewTLSServer(nil)
@@ -103,7 +126,7 @@ func TestMailHasALinkForEachRecipient(t *testing.T) {
 	}
 	for attempt, delivered := range [][]string{{"ann@example.com", "bob@example.com"}, {"full@example.com"}} {
 		failure, failed := errors.AsType[*Failure](new(Sender).SendWithLinks(t.Context(), c, m, link))
-		if !failed || failure.Permanent || failure.Partial != (attempt == 1) || len(failure.Done) != 2+attempt {
+		if !failed || failure.Verdict == neighbour.Refused || failure.Partial != (attempt == 1) || len(failure.Done) != 2+attempt {
 			t.Fatalf("attempt %d: %+v", attempt, failure)
 		}
 		for _, to := range delivered {

@@ -24,7 +24,7 @@ var slackErrors = []string{
 var teamsError = lazy.MustCompile(`(?s)^.*Teams endpoint returned HTTP error (\d{3})|^Webhook message delivery failed|^Summary or Text is required|^Bad payload received`)
 
 // knowsService reports whether a channel posts to a service whose replies are documented.
-// Other receivers may put anything into the body of a success.
+// Other receivers may put almost anything into the body of a success.
 func (c *Channel) knowsService() bool {
 	hasPreset := c.Webhook != nil && c.Webhook.Preset != ""
 	return hasPreset || c.Alertmanager != nil
@@ -44,7 +44,7 @@ func isProxyNotice(c *Channel, header http.Header, text string) bool {
 func judgeReply(c *Channel, res *http.Response) *Failure {
 	status := res.StatusCode
 	isSuccess := status/100 == 2
-	if isSuccess && !c.knowsService() {
+	if isSuccess && c.Heartbeat != nil {
 		return nil
 	}
 	body, _ := io.ReadAll(io.LimitReader(res.Body, maxReply)) // what has arrived is judged
@@ -53,6 +53,10 @@ func judgeReply(c *Channel, res *http.Response) *Failure {
 	ofTeams := teamsError().FindStringSubmatch(text)
 	switch {
 	case !isSuccess:
+	case !c.knowsService():
+		if !neighbour.DeniesSuccess(body) {
+			return nil
+		}
 	case neighbour.IsPage(body):
 		err = errors.New("the receiver replied with a web page; check the URL, and whether a proxy asks for a sign-in")
 	case neighbour.ReportsError(body), slices.Contains(slackErrors, text), isProxyNotice(c, res.Header, text):
@@ -61,10 +65,5 @@ func judgeReply(c *Channel, res *http.Response) *Failure {
 	default:
 		return nil
 	}
-	return &Failure{
-		Err:        err,
-		Permanent:  status == http.StatusBadRequest || status == http.StatusRequestEntityTooLarge || status == http.StatusUnprocessableEntity,
-		Status:     status,
-		RetryAfter: retryAfter(res.Header.Get("Retry-After")),
-	}
+	return &Failure{Err: err, Failure: neighbour.OfHTTP(status, res.Header, body), Status: status}
 }

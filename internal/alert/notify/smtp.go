@@ -15,6 +15,7 @@ import (
 	"github.com/wneessen/go-mail"
 	"github.com/wneessen/go-mail/smtp"
 
+	neighbour "github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/resource/warning"
 )
 
@@ -36,7 +37,7 @@ const maxServerError = 400
 // deliver tries one server after another, each with the recipients that are left.
 // A success after a failed server comes with a warning.
 func (m *mailing) deliver(ctx context.Context) error {
-	failure := &Failure{Permanent: true}
+	failure := new(Failure)
 	deadline, _ := ctx.Deadline()
 	var report []string
 	for i := 0; i < len(m.Servers) && len(m.pending) > 0 && !failure.Partial; i++ {
@@ -53,7 +54,11 @@ func (m *mailing) deliver(ctx context.Context) error {
 			warning.Add(ctx, strings.Join(report, "; "))
 		}
 		// If every recipient is refused, the cause is more likely the sender's set-up.
-		failure.Permanent, failure.Partial = failure.Permanent && r.contentRefused, r.recipientsRefused && len(m.done) > 0
+		failure.Partial = r.recipientsRefused && len(m.done) > 0
+		if i == 0 {
+			failure.Verdict = r.verdict
+		}
+		failure.Verdict = jointVerdict(failure.Verdict, r.verdict)
 	}
 	failure.Done = m.done
 	if len(m.pending) == 0 {
@@ -64,9 +69,10 @@ func (m *mailing) deliver(ctx context.Context) error {
 
 // outcome is what one server said.
 type outcome struct {
-	err error
-	// These say that it refused the mail, or each pending recipient, permanently.
-	contentRefused, recipientsRefused bool
+	err     error
+	verdict neighbour.Verdict
+	// recipientsRefused says that it refused each pending recipient permanently.
+	recipientsRefused bool
 	// stalled is the recipient whose RCPT got no reply in time, which ended the connection.
 	stalled string
 }
@@ -86,6 +92,29 @@ func (m *mailing) sendAroundStalls(ctx context.Context, server string) outcome {
 		}
 		stalls, recipients = errors.Join(stalls, r.err), slices.DeleteFunc(recipients, func(to string) bool { return to == r.stalled })
 	}
+}
+
+// jointVerdict is that of two servers, or of two copies of a mail. A refused credential rests even if the other
+// server is down, and content counts as refused only if both refuse it.
+func jointVerdict(a, b neighbour.Verdict) neighbour.Verdict {
+	switch {
+	case a == b:
+		return a
+	case a == neighbour.Locked || b == neighbour.Locked:
+		return neighbour.Locked
+	case a == neighbour.Busy || b == neighbour.Busy:
+		return neighbour.Busy
+	}
+	return neighbour.Down
+}
+
+// failedWith returns the outcome of an error. afterData says that the server had read the mail.
+func failedWith(err error, afterData bool) outcome {
+	r := outcome{err: err}
+	if reply, ok := errors.AsType[*textproto.Error](err); ok {
+		r.verdict = neighbour.OfSMTP(reply.Code, reply.Msg, afterData).Verdict
+	}
+	return r
 }
 
 func replyCode(err error) int {
@@ -128,7 +157,7 @@ func (m *mailing) sendTo(ctx context.Context, server string, recipients []string
 	}
 	if err != nil {
 		m.loginRefused = m.loginRefused || replyCode(err) >= 400
-		return outcome{err: err}
+		return failedWith(err, false)
 	}
 	defer func() { _ = client.CloseWithSMTPClient(session) }() // the mail's fate is known by then
 	limit := func() (inTime func() bool) {
@@ -146,7 +175,7 @@ func (m *mailing) sendTo(ctx context.Context, server string, recipients []string
 
 // transactEach sends each recipient a copy with their own links.
 func (m *mailing) transactEach(session *smtp.Client, recipients []string, limit func() (inTime func() bool)) outcome {
-	all := outcome{contentRefused: true, recipientsRefused: true}
+	all := outcome{recipientsRefused: true}
 	for _, to := range recipients {
 		if !slices.Contains(m.pending, to) { // it got its copy before another recipient stalled
 			continue
@@ -162,9 +191,11 @@ func (m *mailing) transactEach(session *smtp.Client, recipients []string, limit 
 		if r.err == nil {
 			continue
 		}
-		all.err = errors.Join(all.err, r.err)
-		all.contentRefused = all.contentRefused && r.contentRefused
-		all.recipientsRefused = all.recipientsRefused && (r.recipientsRefused || r.contentRefused)
+		if all.err == nil {
+			all.verdict = r.verdict
+		}
+		all.err, all.verdict = errors.Join(all.err, r.err), jointVerdict(all.verdict, r.verdict)
+		all.recipientsRefused = all.recipientsRefused && (r.recipientsRefused || r.verdict == neighbour.Refused)
 		_ = session.Reset() // if the connection is lost, the next copy fails too
 	}
 	if all.err == nil {
@@ -181,7 +212,7 @@ func (m *mailing) transact(session *smtp.Client, msg *mail.Msg, recipients []str
 		err = session.Mail(from)
 	}
 	if err != nil {
-		return outcome{err: err}
+		return failedWith(err, false)
 	}
 	var accepted []string
 	r := outcome{recipientsRefused: true}
@@ -196,6 +227,9 @@ func (m *mailing) transact(session *smtp.Client, msg *mail.Msg, recipients []str
 		}
 	}
 	if len(accepted) == 0 {
+		if len(m.done) == 0 && len(recipients) == len(m.pending) { // otherwise the server takes mail for others
+			r.verdict = failedWith(r.err, false).verdict
+		}
 		return r
 	}
 	w, err := session.Data()
@@ -203,10 +237,10 @@ func (m *mailing) transact(session *smtp.Client, msg *mail.Msg, recipients []str
 		_, err = msg.WriteTo(w)
 	}
 	if err != nil {
-		return outcome{err: err}
+		return failedWith(err, false)
 	}
 	if err := w.Close(); err != nil {
-		return outcome{err: err, contentRefused: replyCode(err) >= 500}
+		return failedWith(err, true)
 	}
 	m.done = append(m.done, accepted...)
 	m.pending = slices.DeleteFunc(m.pending, func(to string) bool { return slices.Contains(accepted, to) })

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	neighbour "github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/test/tier"
 )
 
@@ -24,7 +25,7 @@ func TestMail_RetriesOnlyWhatIsLeft(t *testing.T) {
 	_, ports, out := smtpd(t, issuer)
 	c, m := channel(t, "mail: {servers: "+ports[0]+", from: f@example.com, to: [ann@example.com, full@example.com], cc: [gone@example.com, strict@example.com]}"), message()
 	first, _ := errors.AsType[*Failure](new(Sender).Send(t.Context(), c, m))
-	if first == nil || first.Partial || first.Permanent || !strings.Contains(first.Error(), "452") || !slices.Equal(first.Done, []string{"<ann@example.com>", "<strict@example.com>"}) {
+	if first == nil || first.Partial || first.Verdict == neighbour.Refused || !strings.Contains(first.Error(), "452") || !slices.Equal(first.Done, []string{"<ann@example.com>", "<strict@example.com>"}) {
 		t.Fatalf("with a full mailbox: %+v", first)
 	}
 	m.Done = first.Done
@@ -84,7 +85,7 @@ func TestMail_AStalledRecipientBlocksNoOther(t *testing.T) {
 		}}
 		c := channel(t, "mail: {servers: '127.0.0.1:25', from: f@example.com, to: [ann@example.com, slow@example.com, bob@example.com]}")
 		f, _ := errors.AsType[*Failure](sender.Send(t.Context(), c, message()))
-		if f == nil || f.Partial || f.Permanent || !strings.Contains(f.Error(), "slow@example.com") || !slices.Equal(f.Done, []string{"<ann@example.com>", "<bob@example.com>"}) {
+		if f == nil || f.Partial || f.Verdict == neighbour.Refused || !strings.Contains(f.Error(), "slow@example.com") || !slices.Equal(f.Done, []string{"<ann@example.com>", "<bob@example.com>"}) {
 			t.Errorf("got %+v", f)
 		}
 	})

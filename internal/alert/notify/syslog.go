@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	neighbour "github.com/futago/futago/internal/host/peer"
 )
 
 // Syslog sends one RFC 5424 message for each alert.
@@ -69,10 +70,7 @@ const refusalWait = 300 * time.Millisecond
 // refusal returns the only evidence that syslog gives: a closed UDP port, or a TCP server that
 // resets the connection because it has not read everything.
 func refusal(conn net.Conn) (err error) {
-	if half, ok := conn.(interface{ CloseWrite() error }); ok {
-		err = half.CloseWrite()
-	}
-	if err = cmp.Or(err, conn.SetReadDeadline(time.Now().Add(refusalWait))); err == nil {
+	if err = cmp.Or(neighbour.CloseWrite(conn), conn.SetReadDeadline(time.Now().Add(refusalWait))); err == nil {
 		_, err = io.Copy(io.Discard, conn)
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, io.ErrUnexpectedEOF) { // a TLS server may close without its alert

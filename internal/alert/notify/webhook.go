@@ -70,7 +70,7 @@ func (w *Webhook) send(ctx context.Context, _ *Sender, l *letter) error {
 			return post(ctx, w.Endpoint, l, amMessageOf(&l.Message, group))
 		})
 	case "teams", slack:
-		return l.chat(maxChatText, func(text string) error { return w.postChat(ctx, *l, text) })
+		return l.chat(maxChatText-len(footer(l)), func(text string) error { return w.postChat(ctx, *l, text) })
 	}
 	service, isChatService := chatServices[w.Preset]
 	if isChatService {
@@ -81,7 +81,7 @@ func (w *Webhook) send(ctx context.Context, _ *Sender, l *letter) error {
 	}
 	body, err := w.renderBody(l)
 	if err != nil {
-		return &Failure{Err: err, Permanent: true}
+		return refusedContent(err)
 	}
 	return postBody(ctx, w.Endpoint, l, jsonType, body) // the headers may name another type
 }
@@ -89,7 +89,7 @@ func (w *Webhook) send(ctx context.Context, _ *Sender, l *letter) error {
 func (w *Webhook) postRendered(ctx context.Context, l *letter, body string) error {
 	doc, err := l.renderJSON(body)
 	if err != nil {
-		return &Failure{Err: err, Permanent: true}
+		return refusedContent(err)
 	}
 	return post(ctx, w.Endpoint, l, doc)
 }

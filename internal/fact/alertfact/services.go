@@ -86,6 +86,21 @@ var (
 		English:  "the last save has not failed",
 		Japanese: "直前の保存は失敗していません",
 	})
+	RedisClusterDown = fact.Declare(fact.Kind{
+		Code: "redis-cluster-down", Params: "state slots",
+		English:  "the cluster refuses commands: its state is {state}, and {slots} of its slots are not served",
+		Japanese: "クラスターがコマンドを拒否しています。状態は {state} で、{slots} 個のスロットが処理されていません",
+	})
+	RedisClusterUnread = fact.Declare(fact.Kind{
+		Code:     "redis-cluster-unread",
+		English:  "the server refuses CLUSTER INFO; give the account +cluster|info",
+		Japanese: "サーバーが CLUSTER INFO を拒否しています。アカウントに +cluster|info を付与してください",
+	})
+	RedisClusterServes = fact.Declare(fact.Kind{
+		Code:     "redis-cluster-serves",
+		English:  "the cluster serves all slots",
+		Japanese: "クラスターはすべてのスロットを処理しています",
+	})
 	RedisMasterLost = fact.Declare(fact.Kind{
 		Code: "redis-master-lost", Params: "master",
 		English:  "the replica has lost its master {master}",

@@ -1,6 +1,7 @@
 package firewall
 
 import (
+	"cmp"
 	"context"
 	"net/netip"
 	"regexp"
@@ -64,9 +65,37 @@ func ufwMatches(to, from string, p Port, address netip.Addr, link string) bool {
 	}
 	to, _, _ = strings.Cut(to, " (")
 	words := strings.Fields(to)
+	if len(words) == 0 {
+		return false
+	}
+	network, protocol := ufwDestination(words[0])
+	if network.IsValid() && !reaches(network, address) {
+		return false
+	}
 	if i := slices.IndexFunc(words, ufwPorts.MatchString); i >= 0 {
 		return p.in(words[i])
 	}
-	other := map[string]string{"tcp": "/udp", "udp": "/tcp"}[p.Protocol]
-	return !strings.HasSuffix(to, other)
+	_, ofSource := ufwDestination(from)
+	protocol = cmp.Or(protocol, ofSource)
+	return protocol == "" || protocol == p.Protocol
+}
+
+// ufwDestination reads a word such as "Anywhere/esp", "224.0.0.18" or "192.0.2.0/24/tcp". The network is not valid if it names none.
+func ufwDestination(word string) (network netip.Prefix, protocol string) {
+	if i := strings.LastIndexByte(word, '/'); i >= 0 && strings.Trim(word[i+1:], "0123456789") != "" {
+		word, protocol = word[:i], word[i+1:]
+	}
+	if address, err := netip.ParseAddr(word); err == nil {
+		return netip.PrefixFrom(address, address.BitLen()), protocol
+	}
+	network, _ = netip.ParsePrefix(word)
+	return network, protocol
+}
+
+// reaches reports whether a rule for a network applies to a listener. One on all addresses has any but a multicast one.
+func reaches(network netip.Prefix, address netip.Addr) bool {
+	if !address.IsValid() || address.IsUnspecified() {
+		return !network.Addr().IsMulticast()
+	}
+	return network.Contains(address)
 }

@@ -2,6 +2,7 @@ package peer
 
 import (
 	"context"
+	"crypto/tls"
 	"net"
 )
 
@@ -22,4 +23,19 @@ func Dial(ctx context.Context, network, address string) (net.Conn, error) {
 		dial = new(net.Dialer).DialContext
 	}
 	return dial(ctx, network, address)
+}
+
+// CloseWrite ends what is sent over a connection. With TLS it also closes TCP for writing, because
+// some servers, such as those built on Netty, ignore TLS's own notice.
+func CloseWrite(conn net.Conn) error {
+	switch c := conn.(type) {
+	case *tls.Conn:
+		if err := c.CloseWrite(); err != nil {
+			return err
+		}
+		_ = CloseWrite(c.NetConn()) // a server that has obeyed the notice may be gone, and reading shows a reset
+	case interface{ CloseWrite() error }:
+		return c.CloseWrite()
+	}
+	return nil
 }

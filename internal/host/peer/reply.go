@@ -41,3 +41,13 @@ func isSet(value json.RawMessage) bool {
 	compact := string(bytes.Join(bytes.Fields(value), nil))
 	return !slices.Contains([]string{"", "null", "false", "0", `"0"`, `""`, "[]", "{}"}, compact)
 }
+
+// DeniesSuccess is [ReportsError] for a receiver of which nothing is known, and which may repeat
+// what it was sent. It reads only ok, success and errcode.
+func DeniesSuccess(body []byte) bool {
+	var reply map[string]json.RawMessage
+	if json.Unmarshal(body, &reply) != nil {
+		return false
+	}
+	return string(reply["ok"]) == "false" || string(reply["success"]) == "false" || isSet(reply["errcode"])
+}

@@ -28,4 +28,5 @@ var Steps = []task.Migration{
 
 	// Cluster version 9.
 	scheduler.KeepCourse,
+	alerting.ResendAbandoned,
 }

@@ -9,13 +9,17 @@ import (
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/catalog"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/service"
+	"github.com/futago/futago/internal/task"
 )
 
 // channelTestTimeout is shorter than a client waits.
 const channelTestTimeout = 12 * time.Second
 
-// TestChannel sends a test message from this manager, bypassing the outbox.
+// TestChannel sends a test message from this manager, bypassing the outbox. If a stored channel passes, it sends what waits.
 func (s Alerts) TestChannel(ctx context.Context, name string, draft json.RawMessage) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
@@ -38,12 +42,29 @@ func (s Alerts) TestChannel(ctx context.Context, name string, draft json.RawMess
 	if err := resource.Open(&c, s.Keys); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, channelTestTimeout)
+	sending, cancel := context.WithTimeout(ctx, channelTestTimeout)
 	defer cancel()
-	if err := s.Courier.Test(ctx, &c); err != nil {
+	if err := s.Courier.Test(sending, &c); err != nil {
 		return futago.Errorf(futago.CodeConflict, "channel %q failed from manager %s: %v", name, s.Env.Member, err)
 	}
+	if draft == nil && replica.Machine.Version() >= clusterversion.V9 {
+		s.reopenChannel(ctx, name)
+	}
 	return nil
+}
+
+// reopenChannel tells the leader's engine that a channel works. If that fails, the channel's next retry finds it out.
+func (s Alerts) reopenChannel(ctx context.Context, name string) {
+	ctx, cancel := context.WithTimeout(ctx, effectTimeout)
+	defer cancel()
+	a := service.Actor{Proposal: task.NewID()}
+	req := alert.Request{ID: a.Proposal.String(), At: s.Env.Now().UTC(), Channel: name}
+	err := s.WriteRecords(ctx, a, "alert requests", func(b *record.Batch) error { return alert.Requests.Put(b, req.DocName(), req) })
+	if err != nil {
+		s.Env.Log.Warn("a channel has passed its test, but its messages wait for their next retry", "channel", name, "err", err)
+	} else if l := s.Term(); l != nil {
+		l.Alerts.Wake()
+	}
 }
 
 // Delivered reports for some channels whether their last finished message arrived.

@@ -7,6 +7,8 @@ import (
 
 	"github.com/futago/futago/internal/metric/server/history"
 	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/monitoring/destination"
+	"github.com/futago/futago/internal/monitoring/server/forwarding"
 	"github.com/futago/futago/internal/task"
 )
 
@@ -87,4 +89,13 @@ func (s Monitors) MetricHistory(ctx context.Context) (timeseries.Source, error) 
 	s.awaitHeldSamples(ctx, replica)
 	nodes, err := replica.Repository(ctx)
 	return timeseries.Source{DB: replica.Metrics, Nodes: nodes}, err
+}
+
+// DestinationStatus returns how far each destination is behind.
+func (s Monitors) DestinationStatus(ctx context.Context) ([]destination.Status, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
+	}
+	return forwarding.Statuses(ctx, replica, s.Env.Now())
 }

@@ -77,6 +77,17 @@ func TestPostgreSQL_Faults(t *testing.T) {
 	archiveWith("true")
 	await("archiving", "mon", "", `^ ok`)
 	await("slots", "mon", "", `^gone ok retained_bytes=\d{6}`)
+	p.Run(`psql -c "ALTER SYSTEM SET max_slot_wal_keep_size = 0" -c 'SELECT pg_reload_conf()' -c 'CREATE TABLE u ()' -c 'SELECT pg_switch_wal()' -c CHECKPOINT`)
+	p.Run(`psql -c 'CREATE TABLE v ()' -c 'SELECT pg_switch_wal()' -c CHECKPOINT`)
+	await("slots", "mon", "", `^gone warning .*slot is lost`)
+	p.Run(`psql -c "SELECT pg_drop_replication_slot('gone')" -c "ALTER SYSTEM RESET max_slot_wal_keep_size" -c 'SELECT pg_reload_conf()'`)
+	p.Run(`mkdir wal && pg_receivewal --create-slot -S slow`)
+	consumer := p.Serve("starting log streaming", "pg_receivewal -v -S slow -D wal --synchronous")
+	await("slots", "mon", "", `^slow ok retained_bytes=`)
+	p.Run(fmt.Sprint("kill -STOP ", consumer)) // it stays connected, and confirms nothing
+	defer p.Run(fmt.Sprint("kill -CONT ", consumer))
+	p.Run(`psql -c 'CREATE TABLE w AS SELECT generate_series(1, 50000)'`)
+	await("slots", "mon", "", `^slow ok retained_bytes=\d{7}`)
 	p.Serve("BEGIN", `sh -c "(echo 'BEGIN;'; sleep 600) | PGAPPNAME=pg_dump psql"`)
 	await("transactions", "mon", "", `^ ok oldest_seconds=0 dump_seconds=[1-9]`)
 

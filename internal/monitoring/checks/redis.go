@@ -97,7 +97,14 @@ func redisInfo(ctx context.Context, c *monitoring.Redis, host string, port uint1
 	if err != nil {
 		return "", cmp.Or(authFailure, err)
 	}
-	return info, nil
+	if parseRedisInfo(info)["cluster_enabled"] != "1" {
+		return info, nil
+	}
+	cluster, err := redisCall(conn, replies, "CLUSTER", "INFO")
+	if _, answered := errors.AsType[redisError](err); answered { // only the cluster's item has no data then
+		return info, nil
+	}
+	return info + "\n" + cluster, err
 }
 
 func redisCall(to io.Writer, replies *bufio.Reader, command ...string) (string, error) {
@@ -160,12 +167,21 @@ func (s redisState) result(server string, item monitoring.Item, previous redisSt
 	if s["loading"] == "1" {
 		return monitoring.Result{monitoring.Item{Outcome: monitoring.Failed}.Saying(alertfact.RedisLoading.New(server))}
 	}
-	item = item.With("memory_bytes", s.number("used_memory")).With("clients", s.number("connected_clients"))
+	item = item.With("memory_bytes", s.number("used_memory"))
+	if s["connected_clients"] != "" {
+		item = item.With("clients", s.number("connected_clients"))
+	}
 	// A cache that evicts keys is meant to be full.
 	if s.number("maxmemory") > 0 && s["maxmemory_policy"] == "noeviction" {
 		item = item.With("used_percent", s.usedPercent())
 	}
-	r := monitoring.Result{item, s.save()}
+	r := monitoring.Result{item}
+	if s["rdb_last_bgsave_status"] != "" { // proxies and hosted servers may leave out that section
+		r = append(r, s.save())
+	}
+	if s["cluster_enabled"] == "1" {
+		r = append(r, s.cluster())
+	}
 	if s["master_link_status"] != "" {
 		r = append(r, s.master())
 	} else if s.number("maxmemory") > 0 || s[redisGoodReplicas] != "" {
@@ -231,6 +247,22 @@ func (s redisState) save() monitoring.Item {
 	}
 	item.Outcome = monitoring.Failed
 	return item.Saying(alertfact.RedisSaveFailed.New())
+}
+
+// cluster judges the fields of CLUSTER INFO. Without cluster-require-full-coverage, the state is ok while slots are not served.
+func (s redisState) cluster() monitoring.Item {
+	const slots = 16384
+	item := monitoring.Item{Key: monitoring.RedisClusterKey}
+	unserved := slots - s.number("cluster_slots_assigned") + s.number("cluster_slots_fail")
+	switch {
+	case s["cluster_state"] == "":
+		item.Outcome = monitoring.NoData
+		return item.Saying(alertfact.RedisClusterUnread.New())
+	case s["cluster_state"] != "ok" || unserved > 0:
+		item.Outcome = monitoring.Failed
+		return item.Saying(alertfact.RedisClusterDown.New(s["cluster_state"], int(unserved)))
+	}
+	return item.Saying(alertfact.RedisClusterServes.New())
 }
 
 func (s redisState) master() monitoring.Item {

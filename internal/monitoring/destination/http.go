@@ -31,27 +31,28 @@ const (
 
 	// probeSeries is the series of the sample that shows whether a receiver takes any.
 	probeSeries = "futago_destination_probe"
-	// backlogAge is the age from which samples count as a backlog.
-	backlogAge = 10 * time.Minute
 )
 
-// ErrRejected marks a status that may be about the samples. [Client.Probe] tells whether it is.
-var ErrRejected = errors.New("the receiver rejected samples")
-
-// ErrRepeat is an [ErrRejected] of a sample that is older than the last of its series, as a repeated one is.
-var ErrRepeat = fmt.Errorf("%w", ErrRejected)
-
-// ErrTooLarge marks the status 413, which says nothing about the samples themselves.
-var ErrTooLarge = errors.New("the request is too large for the receiver")
-
-// outOfOrder matches that reason as Prometheus, Thanos and Mimir word it.
+// outOfOrder matches the refusal of a repeated sample as Prometheus, Thanos and Mimir word it.
 var outOfOrder = lazy.MustCompile(`(?i)out.of.order`)
 
 // CredentialFields are the fields of a [Server] that a receiver can refuse.
 const CredentialFields = "password, headers"
 
-// CredentialError says that the receiver refused the password or headers.
-type CredentialError struct{ error }
+// ReplyError is an HTTP reply that is no success.
+type ReplyError struct {
+	error
+	peer.Failure
+	Status int
+	// Repeat says that a sample is older than the last of its series, as a repeated one is.
+	Repeat bool
+}
+
+// ReplyOf returns the reply in an error. Without one, the receiver counts as down.
+func ReplyOf(err error) ReplyError {
+	reply, _ := errors.AsType[ReplyError](err)
+	return reply
+}
 
 // Dial replaces the network, and with it proxies and the TLS of syslog.
 type Dial func(ctx context.Context, network, address string) (net.Conn, error)
@@ -92,12 +93,11 @@ func (c *Client) post(ctx context.Context, s *Server, header http.Header, body [
 	masker := func() *runoutput.Masker {
 		return runoutput.NewMasker(append(resource.Secrets(c.d), runoutput.BasicAuth(s.User, string(s.Password))...))
 	}
+	var failure peer.Failure
 	defer func() {
 		if err != nil {
-			err = masker().Err(err)
-		}
-		if peer.OfStatus(status) == peer.CredentialRefused {
-			err = CredentialError{err}
+			isRepeat := failure.Verdict == peer.Refused && outOfOrder().Match(reply)
+			err = ReplyError{masker().Err(err), failure, status, isRepeat}
 		}
 	}()
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.URL, bytes.NewReader(body))
@@ -118,6 +118,7 @@ func (c *Client) post(ctx context.Context, s *Server, header http.Header, body [
 	}
 	defer res.Body.Close()
 	reply, _ = io.ReadAll(io.LimitReader(res.Body, maxReply)) // what has arrived is judged
+	failure = peer.OfHTTP(res.StatusCode, res.Header, reply)
 	isSuccess := res.StatusCode/100 == 2
 	switch {
 	case isSuccess && peer.IsPage(reply):
@@ -131,42 +132,15 @@ func (c *Client) post(ctx context.Context, s *Server, header http.Header, body [
 
 // SendSamples posts a remote write request.
 func (c *Client) SendSamples(ctx context.Context, body []byte) error {
-	status, reply, err := c.write(ctx, body)
-	switch {
-	case status == http.StatusRequestEntityTooLarge:
-		return fmt.Errorf("%w: %w", ErrTooLarge, err)
-	case peer.OfStatus(status) != peer.ItemRefused:
-		return err
-	case outOfOrder().Match(reply):
-		return fmt.Errorf("%w: %w", ErrRepeat, err)
-	}
-	return fmt.Errorf("%w: %w", ErrRejected, err)
-}
-
-func (c *Client) write(ctx context.Context, body []byte) (status int, reply []byte, err error) {
-	return c.post(ctx, &c.d.RemoteWrite.Server, http.Header{
+	_, _, err := c.post(ctx, &c.d.RemoteWrite.Server, http.Header{
 		"Content-Encoding": {"snappy"}, "Content-Type": {"application/x-protobuf"}, "X-Prometheus-Remote-Write-Version": {"0.1.0"},
 	}, body)
+	return err
 }
 
-// Probe returns nil if the receiver accepts a sample of Futago's own. Only then was [ErrRejected] about
-// the samples, because proxies answer a wrong path or protocol with the same status.
-//
-// rejected is the time of the newest rejected sample. During a backlog the probe first has that time,
-// because a current sample would make Prometheus reject the rest of the backlog as too late.
-func (c *Client) Probe(ctx context.Context, rejected, now time.Time) error {
-	probe := func(at time.Time) (int, error) {
-		status, _, err := c.write(ctx, timeseries.EncodeOne(probeSeries, c.d.RemoteWrite.Labels, timeseries.Point{T: at.UnixMilli(), V: 1}))
-		return status, err
-	}
-	if now.Sub(rejected) > backlogAge {
-		status, err := probe(rejected)
-		if peer.OfStatus(status) != peer.ItemRefused {
-			return err
-		}
-	}
-	_, err := probe(now)
-	return err
+// Probe returns the body of a request with one sample of Futago's own series.
+func (w *RemoteWrite) Probe(at time.Time) []byte {
+	return timeseries.EncodeOne(probeSeries, w.Labels, timeseries.Point{T: at.UnixMilli(), V: 1})
 }
 
 // SendEvents returns once the destination has taken all events.

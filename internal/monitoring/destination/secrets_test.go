@@ -1,12 +1,12 @@
 package destination_test
 
 import (
-	"errors"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
 
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/resource"
 )
@@ -20,7 +20,7 @@ func TestErrorsHaveNoSecrets(t *testing.T) {
 		URL: server.URL + "/?token=first-secret", User: "u", Password: "second-key", Headers: map[string]resource.Secret{"X-Auth": "Bearer third-secret"},
 	}}}, nil)
 	defer c.Close()
-	if err := c.SendSamples(t.Context(), nil); !errors.Is(err, destination.ErrRejected) || !strings.HasSuffix(err.Error(), "token=******** Basic ******** ********") {
+	if err := c.SendSamples(t.Context(), nil); destination.ReplyOf(err).Verdict != peer.Refused || !strings.HasSuffix(err.Error(), "token=******** Basic ******** ********") {
 		t.Errorf("got %v", err)
 	}
 	server.Close()

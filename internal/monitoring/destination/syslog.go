@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/event/trapview"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/peer"
 )
 
 const facilityLocal0 = 16
@@ -154,10 +155,7 @@ func (c *Client) sendSyslog(ctx context.Context, events []futago.Event, repeats 
 	if err = w.Flush(); err != nil {
 		return err
 	}
-	if half, ok := conn.(interface{ CloseWrite() error }); ok {
-		err = half.CloseWrite()
-	}
-	if err == nil {
+	if err = peer.CloseWrite(conn); err == nil {
 		_, err = io.Copy(io.Discard, conn)
 	}
 	return err

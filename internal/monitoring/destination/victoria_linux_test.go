@@ -1,7 +1,6 @@
 package destination_test
 
 import (
-	"errors"
 	"fmt"
 	"net/http/httptest"
 	"os"
@@ -10,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
@@ -19,14 +19,15 @@ import (
 // deliver treats one sample as the forwarding task does, and says what became of it.
 func deliver(t *testing.T, url, password string, body []byte, at time.Time) (outcome string) {
 	server := destination.Server{URL: url, User: "u", Password: resource.Secret(password)}
-	c := destination.NewClient(&destination.Destination{RemoteWrite: &destination.RemoteWrite{Server: server, Labels: map[string]string{"site": "a"}}}, nil)
+	to := &destination.RemoteWrite{Server: server, Labels: map[string]string{"site": "a"}}
+	c := destination.NewClient(&destination.Destination{RemoteWrite: to}, nil)
 	defer c.Close()
 	err := c.SendSamples(t.Context(), body)
 	t.Logf("%s: %v", url, err)
 	switch {
 	case err == nil:
 		return "delivered"
-	case errors.Is(err, destination.ErrRejected) && c.Probe(t.Context(), at, time.Now()) == nil:
+	case destination.ReplyOf(err).Verdict == peer.Refused && c.SendSamples(t.Context(), to.Probe(at)) == nil:
 		return "dropped"
 	}
 	return "kept"

@@ -34,6 +34,7 @@ import (
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/promalert"
@@ -181,6 +182,7 @@ type Monitors interface {
 	TakeCall(ctx context.Context, call monitoring.CallRequest) error
 
 	MetricHistory(ctx context.Context) (timeseries.Source, error)
+	DestinationStatus(ctx context.Context) ([]destination.Status, error)
 	// SeriesCensus and PrometheusReceiver fail unless this manager leads.
 	SeriesCensus(ctx context.Context) (timeseries.Census, error)
 	PrometheusReceiver() (promalert.Receiver, error)

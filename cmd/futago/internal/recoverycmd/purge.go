@@ -8,14 +8,13 @@ import (
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/text/aligned"
 )
 
 // RetentionCmds are the commands that delete history.
 type RetentionCmds struct {
-	Destination    cli.KindCmd[destination.Destination]  `cmd:"" aliases:"destinations" set:"kind=destination" help:"External stores that receive a copy of the samples or events."`
+	Destination    destinationCmd                        `cmd:"" aliases:"destinations" set:"kind=destination" help:"External stores that receive a copy of the samples or events."`
 	BackupSchedule cli.KindCmd[retention.BackupSchedule] `cmd:"" aliases:"backup-schedules" set:"kind=backup schedule" help:"Backups that the leader writes to a directory at intervals."`
 	Retention      cli.KindCmd[retention.HistoryPolicy]  `cmd:"" set:"kind=retention policy" help:"How long the history is kept, and how large it may grow."`
 	Purge          purgeCmd                              `cmd:"" help:"Delete old events now, also on a cluster that has stopped for lack of space."`

@@ -10,6 +10,7 @@ from aiosmtpd.smtp import SMTP, AuthResult
 
 class Handler:
     full = {"full@example.com"}
+    limits = ["550 5.4.5 Daily user sending limit exceeded", "432 4.3.2 Concurrent connections limit exceeded", "554 5.6.0 Bad content"]
 
     async def auth_XOAUTH2(self, server, args):
         ok = base64.b64decode(args[1]) == b"user=u\x01auth=Bearer tok\x01\x01"
@@ -29,6 +30,8 @@ class Handler:
     async def handle_DATA(self, server, session, envelope):
         mail = email.message_from_bytes(envelope.content, policy=email.policy.default)
         links = [line for line in mail.get_content().splitlines() if line.startswith("Acknowledge: ")]
+        if "limited@example.com" in envelope.rcpt_tos and self.limits:
+            return self.limits.pop(0)
         if "picky@example.com" in envelope.rcpt_tos:
             return "554 refused for " + " ".join(links)
         print(session.auth_data or "none", *envelope.rcpt_tos, mail["Message-ID"], mail["Bcc"], mail["Subject"].strip(), *links, sep="|")

@@ -16,9 +16,6 @@ import (
 	"github.com/futago/futago/internal/task"
 )
 
-// refusals are the replies with which receivers, and filters in front of them, object to a message's content.
-var refusals = []int{http.StatusForbidden, http.StatusNotAcceptable, http.StatusConflict, http.StatusUnavailableForLegalReasons}
-
 // attempt sends a message once.
 func attempt(ctx context.Context, courier Courier, cfg *config, d alert.Delivery) alert.Attempt {
 	a := alert.Attempt{Channel: d.Channel, Number: d.Number, Routine: d.Number == 0, Only: d.Only}
@@ -30,12 +27,11 @@ func attempt(ctx context.Context, courier Courier, cfg *config, d alert.Delivery
 	if err := courier.send(ctx, channel, d.Message); err != nil {
 		a.Error = strings.ReplaceAll(err.Error(), "\n", "; ") // one line for each server
 		if f, ok := errors.AsType[*notify.Failure](err); ok {
-			a.Permanent, a.Partial, a.RetryAfter, a.Done = f.Permanent, f.Partial, f.RetryAfter, f.Done
+			a.Failure, a.Partial, a.Done = f.Failure, f.Partial, f.Done
 			if peer.OfStatus(f.Status) == peer.CredentialRefused {
 				a.Credential = "url, headers"
 			}
 			a.Crashed = f.Status == http.StatusInternalServerError
-			a.Busy, a.Refused = f.Status == http.StatusTooManyRequests, slices.Contains(refusals, f.Status)
 		}
 	}
 	var c notify.Channel

@@ -176,14 +176,14 @@ func TestSimHeartbeat(t *testing.T) {
 
 		ops.OnMessage(func(http.Header, alert.Message) int { return http.StatusBadRequest })
 		raise(s, problem("2", alert.Critical))
-		expect("after the message was abandoned", 0)
+		expect("while the message is refused", 0)
 		s.Transfer()
 		expect("under the next leader", 0)
 		ops.OnMessage(nil)
 		raise(s, problem("3", alert.Critical))
 		expect("after a delivery", 4)
 		if !slices.ContainsFunc(ops.Notices("port"), func(n alert.Notice) bool { return n.Key == "2" }) {
-			s.Error("the abandoned alert was not sent again")
+			s.Error("the refused alert was not sent again")
 		}
 		s.Kill(tasktest.B)
 		s.Kill(tasktest.W)

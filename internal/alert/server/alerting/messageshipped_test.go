@@ -157,7 +157,7 @@ func sampleKey(m *monitoring.Monitor) string {
 		return "shop"
 	case m.Name == "postgresql-archiving":
 		return ""
-	case m.SQL != nil && m.SQL.Require != nil:
+	case m.SQL != nil && m.SQL.Require != nil && m.Name != "postgresql-slots":
 		return "db0"
 	case m.SQL != nil && m.SQL.Key != "":
 		return "orders"
@@ -181,6 +181,8 @@ func sampleFailures(s *replicatest.Solo, m *monitoring.Monitor) monitoring.Resul
 		return monitoring.Result{item.Saying(alertfact.ContainerExited.New(item.Key, alertfact.ExitedWith.New(2))), item.Saying(alertfact.ContainerUnhealthy.New(item.Key))}
 	case m.Name == "postgresql-archiving":
 		item = item.Saying(alertfact.ColumnDiffers.New("archiving", "failing"))
+	case m.Name == "postgresql-slots":
+		item = item.Saying(alertfact.ColumnDiffers.New("slot", "lost"))
 	case m.SQL != nil && m.SQL.Require != nil:
 		item = item.Saying(alertfact.ColumnDiffers.New(slices.Max(slices.Collect(maps.Keys(m.SQL.Require))), "No"))
 	case m.SQL != nil:

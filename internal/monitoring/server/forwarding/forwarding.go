@@ -20,7 +20,11 @@ import (
 	"github.com/futago/futago/internal/task"
 )
 
-const sequence = "destinations"
+const (
+	sequence    = "destinations"
+	failedAlert = "destination-failed"
+	gapAlert    = "destination-gap"
+)
 
 // Runner is the leader task.
 type Runner struct {
@@ -110,11 +114,11 @@ func signal(name, key string, p alert.Priority, message string, expire time.Dura
 }
 
 func failure(name string, p alert.Priority, message string) alert.Input {
-	return signal("destination-failed", name, p, message, 0)
+	return signal(failedAlert, name, p, message, 0)
 }
 
 func gap(name string, p alert.Priority, message string, expire time.Duration) alert.Input {
-	return signal("destination-gap", name, p, message, expire)
+	return signal(gapAlert, name, p, message, expire)
 }
 
 // removal ends the alerts of a destination.

@@ -7,7 +7,9 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -245,4 +247,97 @@ func TestRealPeer_VictoriaMetricsLosesNoSample(t *testing.T) {
 	p.Serve("starting", "victoria-metrics -storageDataPath data -retentionPeriod 100y -httpListenAddr 127.0.0.1:$PORT")
 	monitoringtest.Await(t, "OK", func() string { return p.Run("curl -s http://127.0.0.1:$PORT/health || true") })
 	tasktest.Run(t, func(s *tasktest.Sim) { sufferAll(s, p) })
+}
+
+// pacedRelay passes requests to a real server, and counts the replies by status.
+func pacedRelay(s *tasktest.Sim, port uint16, path string) (r *relay, replies func(status int) int) {
+	r = &relay{Sim: s, server: fmt.Sprint("http://127.0.0.1:", port)}
+	counts := map[int]int{}
+	s.Serve("receiver.test", func(w http.ResponseWriter, req *http.Request) {
+		body, _ := io.ReadAll(req.Body) // the server rejects a part
+		status, reply := http.StatusBadGateway, []byte{}
+		if down, _ := r.count(); !down {
+			status, reply = r.call(http.MethodPost, path, req.Header, body)
+		}
+		if status == http.StatusTooManyRequests { // the server's limit follows the real time
+			_ = syscall.Nanosleep(&syscall.Timespec{Nsec: 6e8}, nil)
+		}
+		r.mu.Lock()
+		counts[status]++
+		r.mu.Unlock()
+		w.WriteHeader(status)
+		_, _ = w.Write(reply) // the sender may have stopped
+	})
+	s.Set(destination.Destinations, `{"name":"rw","remote_write":{"url":"http://receiver.test/"}}`)
+	time.Sleep(2 * time.Second)
+	return r, func(status int) int {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		return counts[status]
+	}
+}
+
+func TestRealPeer_PrometheusBehindARateLimit(t *testing.T) {
+	p, proxy := monitoringtest.NewPeer(t), monitoringtest.NewPeer(t)
+	p.Run("echo '{}' >p.yml")
+	p.Serve("ready to receive", "prometheus --config.file p.yml --storage.tsdb.path data --web.listen-address 127.0.0.1:$PORT --web.enable-remote-write-receiver")
+	proxy.Run(fmt.Sprintf(`echo 'daemon off; pid pid; error_log stderr notice; events {} http { access_log off;
+		client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
+		limit_req_zone $server_port zone=writes:1m rate=2r/s; limit_req_status 429;
+		server { listen 127.0.0.1:%d; location / { limit_req zone=writes burst=2 nodelay; proxy_pass http://127.0.0.1:%d; } } }' >nginx.conf`, proxy.Port, p.Port))
+	proxy.Serve("start worker process", "nginx -e stderr -p $PWD -c nginx.conf")
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		const batches, fullRequests = 100, 10
+		r, replies := pacedRelay(s, proxy.Port, "/api/v1/write")
+		r.set(true, fault{})
+		for range batches {
+			r.scrape(5)
+		}
+		r.set(false, fault{})
+		time.Sleep(2 * time.Minute)
+		r.server = fmt.Sprint("http://127.0.0.1:", p.Port)
+		if received := r.received(); received != r.sent*relayedSeries {
+			s.Errorf("Prometheus has %d of %d samples", received, r.sent*relayedSeries)
+		}
+		accepted, throttled := replies(http.StatusNoContent), replies(http.StatusTooManyRequests)
+		if accepted > fullRequests+1 || throttled == 0 || throttled > accepted {
+			s.Errorf("%d requests were accepted, and %d throttled", accepted, throttled)
+		}
+		if open := s.Alerts(alert.Query{Name: "destination-*"}); len(open) > 0 {
+			s.Errorf("got %+v", open)
+		}
+	})
+}
+
+func TestRealPeer_InfluxDBAtItsLimitOfSeries(t *testing.T) {
+	p, rpc := monitoringtest.NewPeer(t), monitoringtest.NewPeer(t)
+	p.Run(fmt.Sprintf(`printf 'reporting-enabled = false\nbind-address = "127.0.0.1:%d"\n[meta]\ndir = "meta"\n[data]\ndir = "data"\nwal-dir = "wal"\nmax-series-per-database = %d\n`+
+		`[monitor]\nstore-enabled = false\n[http]\nbind-address = "127.0.0.1:%d"\n' >influx.conf`, rpc.Port, relayedSeries, p.Port))
+	p.Serve("Listening on HTTP", "influxd run -config influx.conf")
+	query := func(q string) string {
+		return p.Run("curl -s http://127.0.0.1:$PORT/query?db=site --data-urlencode 'q=" + q + "'")
+	}
+	query("CREATE DATABASE site")
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		const rounds = 120
+		_, replies := pacedRelay(s, p.Port, "/api/v1/prom/write?db=site")
+		writeSeries(s, 1, relayedSeries, 0)
+		time.Sleep(10 * time.Second)
+		s.Restart(s.Leader().Env.Member) // so the sender knows no series that the store has
+		for range rounds {
+			time.Sleep(5 * time.Second)
+			writeSeries(s, 1, 2*relayedSeries, 1)
+		}
+		time.Sleep(10 * time.Second)
+		if got, want := query("SELECT count(*) FROM /.*/"), fmt.Sprint(",", rounds+1, "]"); strings.Count(got, want) != relayedSeries {
+			s.Errorf("want %d series with %d samples, got %.300s", relayedSeries, rounds+1, got)
+		}
+		if requests := replies(http.StatusNoContent) + replies(http.StatusBadRequest); requests > 2*rounds {
+			s.Errorf("%d requests, where a healthy store gets %d", requests, rounds)
+		}
+		open := s.Alerts(alert.Query{Name: "destination-*"})
+		if len(open) != 1 || open[0].Name != "destination-gap" || !strings.Contains(open[0].Message, "max-series-per-database") {
+			s.Errorf("got %+v", open)
+		}
+	})
 }

@@ -56,7 +56,6 @@ func (s *sender) sendRepeats(ctx context.Context) (next uint64, more bool, err e
 	if err := s.deliver(ctx, events, s.client.SendRepeats); err != nil {
 		return 0, false, err
 	}
-	s.deliveries++
 	return next, next <= ripe, nil
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
@@ -14,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/manager/safemode"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring/destination"
@@ -25,18 +25,13 @@ import (
 const (
 	pollInterval = time.Second
 	busyInterval = 20 * time.Millisecond
-	maxBackoff   = 30 * time.Second
-	// alertAfter consecutive failures raise an alert. Unless a credential is refused, they must also last
-	// for restartTime, because a receiver that restarts or throttles briefly loses nothing.
+	// alertAfter consecutive failures raise an alert if they have lasted for restartTime, because a
+	// receiver that restarts loses nothing.
 	alertAfter  = 3
 	restartTime = time.Minute
 	// A loss has an alert for lossAlert. Further losses are signalled once in lossInterval.
 	lossAlert    = time.Hour
 	lossInterval = 10 * time.Second
-
-	batchBytes     = 256 << 10
-	roundSamples   = 50_000 // compressed batches of that size may have many more
-	requestSamples = 5000
 )
 
 // sender serves one destination.
@@ -54,10 +49,14 @@ type sender struct {
 	lostAt   time.Time
 	names    *task.View[*mib.Table]
 	ripening ripening
-	// deliveries counts the pages that the destination has taken.
-	deliveries int
-	// untouched says that no attempt at the page after the cursor has been made, by any leader.
-	untouched bool
+	receiver peer.Receiver
+	// healthy says that no alert about the receiver is open. An earlier leader may have left one.
+	healthy bool
+	// stored is the cursor as the log has it.
+	stored destination.Cursor
+	// entered says that the sender is inside the gate.
+	entered bool
+	series
 }
 
 // loadCursor adds a new cursor to the batch if there is none for this type of data.
@@ -81,12 +80,11 @@ func (s *sender) run(ctx context.Context) {
 	broken := resource.Open(&s.to, s.Keys)
 	s.client = destination.NewClient(&s.to, s.Dial)
 	defer s.client.Close()
-	failures, healthy := 0, false // an earlier leader may have left an alert open
-	busy := false                 // the step before had a full page
-	var failingSince time.Time
+	s.stored = s.cursor
+	busy := false // the step before had a full page
 	for ctx.Err() == nil {
 		s.signalLoss(ctx)
-		before, more, err := s.deliveries, false, broken
+		more, err := false, broken
 		if err == nil {
 			panicked := s.Env.Guard.Work(ctx, s.object, safemode.Running, func() { more, err = s.step(ctx) })
 			err = errors.Join(err, panicked)
@@ -94,21 +92,55 @@ func (s *sender) run(ctx context.Context) {
 		switch {
 		case ctx.Err() != nil:
 		case err != nil:
-			if failures == 0 {
-				failingSince = time.Now()
-			}
-			failures, healthy = failures+1, false
-			isLasting := time.Since(failingSince) >= restartTime || errors.As(err, new(destination.CredentialError))
-			if failures >= alertAfter && isLasting {
-				s.failed(ctx, err)
-			}
-			task.Sleep(ctx, min(pollInterval<<min(failures-1, 8), maxBackoff))
-		case !healthy && s.deliveries != before:
-			failures, healthy = 0, s.submit(ctx, failure(s.to.Name, alert.OK, "the destination receives data again"))
+			s.receiver.Failed(time.Now(), destination.ReplyOf(err).Failure, new(peer.Doubt))
+			s.backOff(ctx, err)
 		case !more:
 			s.pause(ctx, busy)
 		}
 		busy = more
+	}
+}
+
+// took follows each request that the receiver has accepted.
+func (s *sender) took(ctx context.Context) {
+	s.receiver.Took()
+	if !s.healthy {
+		s.healthy = s.submit(ctx, failure(s.to.Name, alert.OK, "the destination receives data again"))
+	}
+}
+
+// backOff reports a failure that lasts, and waits until the receiver may be tried again.
+func (s *sender) backOff(ctx context.Context, err error) {
+	r := &s.receiver
+	isLasting := r.Failures >= alertAfter && (time.Since(r.FailingSince) >= restartTime || refusesCredential(err))
+	if r.Paused() {
+		isLasting = r.Stuck(time.Now())
+	}
+	if isLasting {
+		s.failed(ctx, err)
+	}
+	wasInside := s.entered
+	s.leaveGate()
+	s.signalLoss(ctx)
+	task.Sleep(ctx, time.Until(r.NextAttempt()))
+	for wasInside && !s.enterGate() && ctx.Err() == nil {
+		task.Sleep(ctx, pollInterval)
+	}
+}
+
+func refusesCredential(err error) bool {
+	return peer.OfStatus(destination.ReplyOf(err).Status) == peer.CredentialRefused
+}
+
+func (s *sender) enterGate() bool {
+	s.entered = s.Gate.enter()
+	return s.entered
+}
+
+func (s *sender) leaveGate() {
+	if s.entered {
+		s.Gate.leave()
+		s.entered = false
 	}
 }
 
@@ -136,8 +168,9 @@ func (s *sender) submit(ctx context.Context, in alert.Input) bool {
 }
 
 func (s *sender) failed(ctx context.Context, err error) {
+	s.healthy = false
 	in := failure(s.to.Name, alert.Warning, err.Error())
-	if errors.As(err, new(destination.CredentialError)) {
+	if refusesCredential(err) {
 		in.Signals[0] = in.Signals[0].Saying(alertfact.CheckCredential.New(fact.Sentence(err.Error()), destination.CredentialFields))
 	}
 	s.submit(ctx, in)
@@ -155,74 +188,43 @@ func (s *sender) signalLoss(ctx context.Context) {
 	}
 }
 
-// step sends one page and commits the cursor.
-func (s *sender) step(ctx context.Context) (more bool, err error) {
-	send, next := s.sendEvents, s.cursor
+// step sends one request's worth of data, and commits the cursor. What was accepted is not sent again if the rest fails.
+func (s *sender) step(ctx context.Context) (more bool, _ error) {
+	send := s.sendEvents
 	if s.cursor.Samples {
-		if !s.Gate.enter() {
+		if !s.enterGate() {
 			return false, nil
 		}
-		defer s.Gate.leave()
+		defer s.leaveGate()
 		send = s.sendSamples
 	}
-	if next.Last, more, err = send(ctx); err != nil {
+	last, more, err := send(ctx)
+	if err != nil {
 		return false, err
 	}
-	if next.Last != s.cursor.Last {
-		s.deliveries++
+	nextRepeats, moreRepeats, err := s.sendRepeats(ctx)
+	if err == nil {
+		s.cursor.NextRepeats = nextRepeats
 	}
-	var moreRepeats bool
-	if next.NextRepeats, moreRepeats, err = s.sendRepeats(ctx); err != nil || next == s.cursor {
-		return false, err
+	s.cursor.Last = last
+	return more || moreRepeats, errors.Join(err, s.commit(ctx))
+}
+
+func (s *sender) commit(ctx context.Context) error {
+	if s.cursor == s.stored {
+		return nil
 	}
-	more = more || moreRepeats
 	s.committing.Lock()
 	defer s.committing.Unlock()
 	log := s.Env.RecordLog(s.replica)
 	b, err := record.Begin(ctx, log, sequence)
-	if err = errors.Join(err, destination.Cursors.Put(&b, s.to.Name, next)); err == nil {
+	if err = errors.Join(err, destination.Cursors.Put(&b, s.to.Name, s.cursor)); err == nil {
 		err = log.Write(ctx, b)
 	}
 	if err == nil {
-		s.cursor, s.untouched = next, true
+		s.stored = s.cursor
 	}
-	return more, err
-}
-
-func (s *sender) sendSamples(ctx context.Context) (last uint64, more bool, err error) {
-	last = s.cursor.Last
-	batches, err := s.replica.Metrics.Batches(ctx, last, batchBytes)
-	if err != nil {
-		return 0, false, err
-	}
-	if len(batches) > 0 && batches[0].Number > last+1 {
-		s.lost(ctx, fmt.Sprintf("%d batches of samples were deleted before they could be sent; raise metrics.max_mib in the retention policy", batches[0].Number-last-1))
-	}
-	var list []timeseries.Sample
-	var batchEnds []int
-	size := 0
-	for _, b := range batches {
-		if list, err = timeseries.DecodeBatch(list, b.Data); err != nil {
-			return 0, false, err
-		}
-		last, size, batchEnds = b.Number, size+len(b.Data), append(batchEnds, len(list))
-		if len(list) >= roundSamples {
-			break
-		}
-	}
-	s.encoder.Reader, s.encoder.Labels = s.replica.Metrics, s.to.RemoteWrite.Labels
-	more = size >= batchBytes || len(list) >= roundSamples
-	inDoubt := !s.untouched
-	s.untouched = len(list) == 0
-	if inDoubt {
-		return last, more, s.sendInDoubt(ctx, list, batchEnds)
-	}
-	for part := range slices.Chunk(list, requestSamples) {
-		if err := s.sendRequest(ctx, part); err != nil {
-			return 0, false, err
-		}
-	}
-	return last, more, nil
+	return err
 }
 
 func (s *sender) sendEvents(ctx context.Context) (last uint64, more bool, err error) {
@@ -250,5 +252,9 @@ func (s *sender) deliver(ctx context.Context, stored []futago.Event, send func(c
 	for i := range events {
 		events[i].Facilities = nodes.Trap(&events[i].Trap)
 	}
-	return send(ctx, events)
+	if err := send(ctx, events); err != nil {
+		return err
+	}
+	s.took(ctx)
+	return nil
 }
