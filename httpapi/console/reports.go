@@ -242,6 +242,8 @@ func (c *console) jobReportPage(w http.ResponseWriter, r *http.Request, who Call
 		count("failed", "Failed", func(x report.UnitRow) int { return x.Failed }),
 		count("not_run", "Did not run", func(x report.UnitRow) int { return x.NotRun }),
 		count("open", "Not ended", func(x report.UnitRow) int { return x.Open }),
+		count("repaired", "Repaired", func(x report.UnitRow) int { return x.Repaired }),
+		count("not_repaired", "Not repaired", func(x report.UnitRow) int { return x.NotRepaired }),
 		figureColumn("median", "Median duration", func(x report.UnitRow) *float64 { return x.Median }),
 		figureColumn("longest", "Longest", func(x report.UnitRow) *float64 { return x.Longest }))
 	if f.Values.Has("print") {

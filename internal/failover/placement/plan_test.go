@@ -310,3 +310,24 @@ func TestOperate_Refusals(t *testing.T) {
 		}
 	}
 }
+
+func TestPlan_FailedStopScriptUndoesAMove(t *testing.T) {
+	for force, want := range map[bool]futago.MemberID{false: "a", true: "b"} {
+		s := newStory(futago.Group{Name: "files"})
+		s.UndoesMoves = true
+		s.pass(time.Minute)
+		s.amend = func(o *futago.GroupOrder, r *futago.GroupReport) {
+			if r.Host == "a" && !o.Run {
+				r.Groups[0].StopFailed = "db: its script exited with status 1; see db.log on that host"
+			}
+		}
+		moved, err := Operate(s.Groups[0], s.States[0], futago.GroupWord{Verb: futago.GroupVerbMove, Force: force}, "eve", s.now)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.States[0] = moved
+		if got := s.pass(time.Minute).States[0]; got.Host != want || got.Leaving {
+			t.Errorf("force %t: got %+v, want it on %s: %q", force, got, want, s.told)
+		}
+	}
+}
