@@ -1650,7 +1650,7 @@ components:
           description: Environment variables.
           type: object
         if_busy:
-          description: "What a due time does while the job still runs. Default: it is skipped with an alert."
+          description: "What a due time does while the job still runs. Default: it waits if every run counts, and is otherwise skipped."
           enum:
             - skip
             - wait
@@ -1665,10 +1665,10 @@ components:
           description: The node or scope where it runs.
           type: string
         shell:
-          description: "The interpreter. Default: /bin/sh."
+          description: "The interpreter. Default: bash, if the host has it."
           type: string
         time_zone:
-          description: "An IANA name. Default: UTC."
+          description: "An IANA name. Default: the site's."
           type: string
         timeout:
           description: Stop it after this long, as a failure.
@@ -1883,7 +1883,6 @@ components:
           type: string
       required:
         - name
-        - time_zone
         - rules
       type: object
     CalendarDay:
@@ -1988,7 +1987,6 @@ components:
       required:
         - operates
         - name
-        - time_zone
         - rules
       type: object
     CheckStatus:
@@ -3247,7 +3245,7 @@ components:
             - array
             - "null"
         time_zone:
-          description: "The time zone of a status page's days. Default: UTC."
+          description: "The time zone of a status page's days. Default: the site's."
           type: string
         title:
           description: The heading.
@@ -4955,6 +4953,8 @@ components:
           type:
             - array
             - "null"
+        forced:
+          type: boolean
         grant:
           description: Rises with each lease to a host.
           format: int64
@@ -5017,6 +5017,8 @@ components:
           format: int64
           minimum: 0
           type: integer
+        stop_fails:
+          type: boolean
         to:
           description: The host of manager a or b, or a node of a pair.
           type: string
@@ -5292,6 +5294,8 @@ components:
     GroupWord:
       additionalProperties: false
       properties:
+        force:
+          type: boolean
         host:
           description: The host of manager a or b, or a node of a pair.
           type: string
@@ -6043,6 +6047,10 @@ components:
         stop_command:
           description: Stops the run, instead of a signal.
           type: string
+        strict:
+          type:
+            - boolean
+            - "null"
         user:
           description: The OS user.
           type: string
@@ -6509,6 +6517,8 @@ components:
         "on":
           description: The node or scope where it runs.
           type: string
+        parallel:
+          type: boolean
         queue:
           description: A job queue, which bounds how many jobs run at once.
           type: string
@@ -7506,7 +7516,7 @@ components:
           type: string
           x-futago-format: duration
         time_zone:
-          description: The time zone of cron. Default UTC.
+          description: "The time zone of cron. Default: the site's."
           type: string
       type: object
     MonitoringCallURLRequest:
@@ -9192,6 +9202,14 @@ components:
           description: Command that stops the run. Without one its process group gets SIGTERM, and SIGKILL after grace.
           maxLength: 32768
           type: string
+        timeout:
+          description: The leader stops each run that has lasted this long.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+          x-futago-format: duration
         user:
           description: User to run as; the default is the agent's user.
           maxLength: 64
@@ -9578,7 +9596,7 @@ components:
           description: Go template of the text.
           type: string
         time_zone:
-          description: "The zone of the times in the text, such as Asia/Tokyo. Default: the manager's."
+          description: "The zone of the times in the text, such as Asia/Tokyo. Default: the site's."
           type: string
         timeout:
           description: The time limit of one attempt. Default 30s.
@@ -9771,7 +9789,7 @@ components:
       additionalProperties: false
       properties:
         body:
-          description: A JSON document whose strings are Go templates.
+          description: A JSON document whose strings are Go templates, or a form or XML with that Content-Type in headers.
           type: string
         headers:
           additionalProperties:
@@ -10897,6 +10915,10 @@ components:
       type: object
     ReportUnitRow:
       properties:
+        at_once:
+          description: Pieces of work that succeeded at their first attempt. This and the next two count only stored sessions.
+          format: int64
+          type: integer
         failed:
           description: Includes stopped sessions.
           format: int64
@@ -10909,10 +10931,18 @@ components:
           description: Of the sessions that succeeded.
           format: double
           type: number
+        not_repaired:
+          description: Pieces of work that failed, and did not.
+          format: int64
+          type: integer
         not_run:
           format: int64
           type: integer
         open:
+          format: int64
+          type: integer
+        repaired:
+          description: Pieces of work that failed, and succeeded in a later attempt of the period.
           format: int64
           type: integer
         sessions:
@@ -10942,6 +10972,9 @@ components:
         - failed
         - not_run
         - open
+        - at_once
+        - repaired
+        - not_repaired
       type: object
     Repository:
       properties:
@@ -11148,7 +11181,7 @@ components:
           format: password
           type: string
         time_zone:
-          description: "The time zone of at, such as Asia/Tokyo. Default: UTC."
+          description: "The time zone of at, such as Asia/Tokyo. Default: the site's."
           type: string
       required:
         - name
@@ -11357,6 +11390,14 @@ components:
         start_before:
           format: date-time
           type: string
+        timeout:
+          description: "A duration: 500ms, 30s, 1h30m."
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+          x-futago-format: duration
       required:
         - name
         - order
@@ -11409,6 +11450,8 @@ components:
           type: string
         stop_command:
           type: string
+        strict:
+          type: boolean
         task: {}
         user:
           type: string
@@ -12343,6 +12386,19 @@ components:
         - session
         - job
         - state
+      type: object
+    SitezoneSite:
+      additionalProperties: false
+      properties:
+        name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
+          type: string
+        time_zone:
+          description: The IANA zone of whatever names none, such as Asia/Tokyo.
+          type: string
+      required:
+        - name
+        - time_zone
       type: object
     SituationCondition:
       properties:
@@ -13731,6 +13787,8 @@ components:
         name:
           description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
+        paused:
+          type: boolean
         revision:
           description: Rises with each change. In a request, the revision that the change was made from.
           format: int64
@@ -13915,6 +13973,8 @@ components:
           format: date-time
           readOnly: true
           type: string
+        paused:
+          type: boolean
         problem:
           description: Why it cannot start a session.
           readOnly: true
@@ -32241,12 +32301,12 @@ paths:
             description: "A time, or the last date. Default: now."
             maxLength: 40
             type: string
-        - description: The IANA zone of dates and months. Default UTC.
+        - description: "The IANA zone of dates and months. Default: the site's."
           explode: false
           in: query
           name: time_zone
           schema:
-            description: The IANA zone of dates and months. Default UTC.
+            description: "The IANA zone of dates and months. Default: the site's."
             maxLength: 64
             type: string
         - description: What a row stands for. A check is one monitor on one node.
@@ -32353,12 +32413,12 @@ paths:
             description: "A time, or the last date. Default: now."
             maxLength: 40
             type: string
-        - description: The IANA zone of dates and months. Default UTC.
+        - description: "The IANA zone of dates and months. Default: the site's."
           explode: false
           in: query
           name: time_zone
           schema:
-            description: The IANA zone of dates and months. Default UTC.
+            description: "The IANA zone of dates and months. Default: the site's."
             maxLength: 64
             type: string
         - description: What a row stands for. A check is one monitor on one node.
@@ -32469,12 +32529,12 @@ paths:
             description: "A time, or the last date. Default: now."
             maxLength: 40
             type: string
-        - description: The IANA zone of dates and months. Default UTC.
+        - description: "The IANA zone of dates and months. Default: the site's."
           explode: false
           in: query
           name: time_zone
           schema:
-            description: The IANA zone of dates and months. Default UTC.
+            description: "The IANA zone of dates and months. Default: the site's."
             maxLength: 64
             type: string
         - description: Only this job unit.
@@ -32560,12 +32620,12 @@ paths:
             description: "A time, or the last date. Default: now."
             maxLength: 40
             type: string
-        - description: The IANA zone of dates and months. Default UTC.
+        - description: "The IANA zone of dates and months. Default: the site's."
           explode: false
           in: query
           name: time_zone
           schema:
-            description: The IANA zone of dates and months. Default UTC.
+            description: "The IANA zone of dates and months. Default: the site's."
             maxLength: 64
             type: string
         - description: Only this job unit.
@@ -38877,6 +38937,594 @@ paths:
         - alerts
       x-futago-permission: silences:write
       x-futago-role: operator
+  /api/v1/sites:
+    get:
+      description: Sorted by name. Requires the role viewer.
+      operationId: list-sites
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name or ID.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name or ID.
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/SitezoneSite"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List sites
+      tags:
+        - cluster
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Requires the role admin.
+      operationId: set-sites
+      parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+          in: query
+          name: declarative
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/SitezoneSite"
+              maxItems: 2000
+              minItems: 1
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Set several sites
+      tags:
+        - cluster
+      x-futago-role: admin
+  /api/v1/sites/{name}:
+    delete:
+      description: Refused while another object refers to it, unless it is forced. Requires the role admin.
+      operationId: delete-site
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+          in: query
+          name: declarative
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+      responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "204":
+          description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one site
+      tags:
+        - cluster
+      x-futago-role: admin
+    get:
+      description: As it was set, with secrets masked. Requires the role viewer.
+      operationId: get-site
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Leave out the scopes and variables that a node has only because of its templates.
+          in: query
+          name: declarative
+          schema:
+            type: boolean
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SitezoneSite"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one site
+      tags:
+        - cluster
+      x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role admin."
+      operationId: patch-site
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
+          in: query
+          name: lenient
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+          in: query
+          name: declarative
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SitezoneSite"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one site
+      tags:
+        - cluster
+      x-futago-role: admin
+    put:
+      description: The site, named default, has the time zone of whatever names none. Requires the role admin.
+      operationId: put-site
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
+          in: query
+          name: lenient
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+          in: query
+          name: declarative
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/SitezoneSite"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SitezoneSite"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Set one site
+      tags:
+        - cluster
+      x-futago-role: admin
   /api/v1/snmp/walk:
     post:
       description: The leader reads them with the node's SNMP settings. A device that does not answer gives 409. Requires the role operator.

@@ -2,6 +2,7 @@ package jobalerts_test
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -206,7 +207,7 @@ func TestSimReportWaitsForItsOwnDay(t *testing.T) {
 
 func TestSimDayThatWasLeftOutMeetsNoCondition(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
-		problemSite(s, datedUnit, "{id: report, jobs: [{id: r, when: {unit: u, within: 12h}, on: n1, run: {command: 'x {{session.day}}'}}]}")
+		problemSite(s, datedUnit, "{id: report, parallel: true, jobs: [{id: r, when: {unit: u, within: 12h}, on: n1, run: {command: 'x {{session.day}}'}}]}")
 		waiting := startDue(s, "report", time.Now())
 		s.Outage(23 * time.Hour)
 		beforeMidnight := startDue(s, "report", time.Now())
@@ -242,10 +243,8 @@ func TestSimAdviceFitsTheFailure(t *testing.T) {
 			"{id: two, jobs: [{id: a, on: linux, run: {command: x}, deadlines: [{must: end, running: 2s, else: stop}]}]}")
 		id := runUnit(s, "shop", "dump n1")
 		wantSaid(s, "job-failed", "ran after the failure: start; retry it with futago job retry "+id)
-		out, err := s.Services().Jobs.OperateWork(s.Context(), tasktest.Actor(), id, work.WorkOperation{Verb: work.VerbRetry, DryRun: true})
-		if err != nil || !strings.HasSuffix(out.Note, "runs dump; keeps stop, start; ran after the failure: start") {
-			s.Errorf("got %q and %v, want the plan and the later job", out.Note, err)
-		}
+		_, err := paste(s, "retry "+id)
+		wantText(s, fmt.Sprint(err), "--from stop", "--from dump")
 		operate(s, id, "stop", futago.JobVerbStart)
 		wantRuns(s, id, "stop n1, dump n1, start n1")
 

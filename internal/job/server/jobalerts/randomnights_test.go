@@ -164,9 +164,9 @@ func (n *nights) nestedFailure(id string) {
 		time.Sleep(2 * time.Second)
 		backup = n.Backup()
 	}
-	_, err := paste(n.Sim, "retry "+piece)
+	out, err := paste(n.Sim, "retry "+piece)
 	n.Must(err)
-	n.play(id)
+	n.play(out.Session)
 	if backup != nil {
 		n.Restore(backup, time.Minute)
 	}

@@ -361,6 +361,7 @@ func TestSimRunByHandWarns(t *testing.T) {
 		if got := run(); got != "" {
 			s.Errorf("an hourly unit that owes nothing gives %q", got)
 		}
+		play(s, openSession(s, "u"))
 		setSchedule(s, 23)
 		play(s, startForDay(s, 1), "a n1")
 		wantText(s, run(), "business day 2027-01-03 is still owed", "trigger t will run business day 2027-01-04 again at 2027-01-04 23:00")

@@ -335,7 +335,7 @@ func TestSimKeptJobMeetsNoCondition(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		s.AddNodes("n1")
 		setUnit(s, "{id: u, jobs: [{id: net, jobs: [{id: a"+onN1+"]}, {id: b, when: {job: net}"+onN1+"]}")
-		setUnit(s, "{id: next, jobs: [{id: x, when: {unit: u, job: a, within: 5s}"+onN1+", {id: y, when: {unit: u, job: net, within: 5s}"+onN1+", {id: z, when: {unit: u}"+onN1+"]}")
+		setUnit(s, "{id: next, parallel: true, jobs: [{id: x, when: {unit: u, job: a, within: 5s}"+onN1+", {id: y, when: {unit: u, job: net, within: 5s}"+onN1+", {id: z, when: {unit: u}"+onN1+"]}")
 		failed := startSession(s, "u")
 		play(s, failed, "b n1")
 		time.Sleep(10 * time.Second)
