@@ -155,7 +155,7 @@ func playDestinations(t *testing.T, list []reply) {
 		time.Sleep(2 * time.Second)
 		s.Measure("n1", "payload", 1)
 		s.Syslog("payload")
-		time.Sleep(90 * time.Second)
+		time.Sleep(210 * time.Second) // a busy receiver is reported after two minutes
 		failed := openAlerts(s, "destination-failed")
 		for _, d := range stores {
 			d.repaired.Store(true)
