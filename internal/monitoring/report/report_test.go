@@ -123,7 +123,7 @@ func TestRepairedWorkIsCounted(t *testing.T) {
 	p := pieces{}
 	for work, attempts := range [][]futago.JobStatus{{futago.JobNormal}, {futago.JobWarning}, {futago.JobAbnormal, futago.JobNormal}, {futago.JobAbnormal, futago.JobAbnormal}} {
 		for _, status := range attempts {
-			p.add("u", uint64(work), &futago.SessionJob{State: futago.JobEnded, Reason: futago.JobRan, Status: status})
+			p.add("u", uint64(work), &futago.SessionJob{State: futago.JobEnded, Reason: futago.JobRan, Status: status, StartedAt: now})
 		}
 	}
 	row := UnitRow{Unit: "u"}
