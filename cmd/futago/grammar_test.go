@@ -37,7 +37,7 @@ func TestEveryNounHasOneGrammar(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	noPlural := strings.Fields("audit discover retention runs oidc series")
+	noPlural := strings.Fields("audit discover retention runs oidc series site")
 	for _, noun := range k.Model.Children {
 		if noun.Hidden || child(noun, "list") == nil {
 			continue

@@ -139,7 +139,7 @@ func TestRun(t *testing.T) {
 	}
 	prints(program.ExitFailed, "no\nbad: exit 3 after 1.2s\nfutago: it failed on 1 of 1 nodes\n", "bad", "--", "x")
 	prints(0, "the end\n[4.9KiB of earlier output were not kept]\n", "cut", "--", "x")
-	prints(0, "one\ttwo\nthree\nSkipped: idle. Nothing runs on an unmanaged node (futago node set idle --no-unmanaged).\n", "well", "idle", "--", "x")
+	prints(5, "one\ttwo\nthree\nfutago: it did not run on idle, because nothing runs on an unmanaged node; leave it out, or run futago node set idle --no-unmanaged\n", "well", "idle", "--", "x")
 	prints(0, "␛]0;owned␇␛[2J\ufffd\ufffd\n\ufffd31m\n", "evil", "--", "x")
 	prints(program.ExitFailed, `
 well: one	two
