@@ -28,6 +28,8 @@ var ofThePresent = []string{
 	`alerts(/\d+|\?name=.*)\.(changed_at|expires_at)`,
 	`triggers\[\]\.(left_out|waiting|session)`,
 	`work\[waiting\]`,
+	// The upgrade writes the fields that keep a unit's course.
+	`jobs(/\w+|\[\])\.revision`,
 }
 
 // ofARestore are the places that a restore changes, because it cannot know what has happened since the backup.
