@@ -26,6 +26,9 @@ type host struct {
 // HostNames are what the managers will know this host by.
 func HostNames(c config.Agent) []string { return lookAtHost(c.HostName).names }
 
+// Addresses are those that this host reports.
+func Addresses() []netip.Addr { return lookAtHost("").addresses }
+
 func lookAtHost(only string) host {
 	h := host{only: only, names: []string{only}}
 	if only == "" {

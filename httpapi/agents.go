@@ -20,6 +20,7 @@ const agentsPath = "/api/v1/agents"
 type NewAgentToken struct {
 	Agents     int                 `json:"agents,omitempty" minimum:"0" maximum:"100000" doc:"Number of agents that may enrol with it; the default is 1."`
 	Facilities []futago.FacilityID `json:"facilities,omitempty" maxItems:"100" doc:"Restricts the agents to these nodes. If empty, they may serve the nodes whose names and addresses match their hosts."`
+	Replace    bool                `json:"replace,omitempty" doc:"Let a reinstalled host replace the agent that has its name and addresses."`
 	Valid      futago.Duration     `json:"valid,omitempty" doc:"Validity period of the token: 1m to 43800h; the default is 1h."`
 }
 
@@ -65,7 +66,7 @@ func (a *API) createAgentToken(ctx context.Context, in *struct{ Body NewAgentTok
 		}
 	}
 	t := futago.AgentToken{
-		Agents: max(in.Body.Agents, 1), Facilities: in.Body.Facilities,
+		Agents: max(in.Body.Agents, 1), Facilities: in.Body.Facilities, Replace: in.Body.Replace,
 		CreatedBy: callerOf(ctx).name, ExpiresAt: a.o.Now().Add(valid).UTC().Truncate(time.Second),
 	}
 	if keyed(ctx) {

@@ -27,6 +27,8 @@ type caller struct {
 	// check tells whether the credentials still hold, for streams that outlive
 	// them. Nil for the local operator.
 	check func(context.Context) error
+	// signOut ends a password's session. It is nil for other credentials.
+	signOut func(context.Context) error
 }
 
 // sharing returns the caller as a pool of slots knows it.
@@ -202,11 +204,14 @@ func (a *authenticator) token(ctx context.Context, text string) (caller, error) 
 	}}, nil
 }
 
-// user is the user behind a name; an unknown name is a user without a password.
+// user is the user behind a name; an unknown name, or a disabled user, is one without a password.
 func (a *authenticator) user(ctx context.Context, name string) (futago.User, error) {
 	u, err := a.o.Services.Accounts.User(ctx, name)
 	if futago.CodeOf(err) == futago.CodeNotFound {
 		return futago.User{}, nil
+	}
+	if u.Disabled {
+		u.PasswordHash = ""
 	}
 	return u, err
 }

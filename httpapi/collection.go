@@ -73,6 +73,8 @@ type setter struct {
 	maxBytes int64
 	// option is as in [lister].
 	option *huma.Param
+	// choices are the options of a change of one object.
+	choices []*huma.Param
 	// reply is nil for 204.
 	request, reply reflect.Type
 	write          func(ctx context.Context, w write, doc json.RawMessage) (shown, error)
@@ -81,8 +83,8 @@ type setter struct {
 type remover struct {
 	doc   string
 	write func(ctx context.Context, w write) error
-	// option is as in [lister].
-	option *huma.Param
+	// options are each as in [lister].
+	options []*huma.Param
 }
 
 // creator registers the POST of a kind whose objects no PUT creates. See [createWith].

@@ -113,11 +113,14 @@ func userCollection() collection {
 			return viewOf(u), err
 		}),
 		snapshot: userSnapshot,
-		put:      setWith(setter{id: "change-user", doc: "The user must exist, and what is left out stays. A new password ends the user's sessions."}, changeUser),
-		create:   createWith("The name must be new.", createUser, nil),
+		put: setWith(setter{
+			id: "change-user", choices: tokenChoices(),
+			doc: "The user must exist, and what is left out stays. A new password ends the user's sessions. To demote or disable a user who has created API tokens, say what becomes of them.",
+		}, changeUser),
+		create: createWith("The name must be new.", createUser, nil),
 		remove: remover{
-			doc: "The last admin cannot be removed. A warning names each API token that the user created.", write: removeUser,
-			option: &huma.Param{Name: "revoke_tokens", Schema: &huma.Schema{Type: huma.TypeBoolean}, Description: "Also remove the API tokens that the user created."},
+			doc: "The last admin cannot be removed. If the user has created API tokens, say what becomes of them.", write: removeUser,
+			options: tokenChoices(),
 		},
 	}
 }

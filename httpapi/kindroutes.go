@@ -288,6 +288,9 @@ func (r kindRoutes) registerPut() {
 
 // registerSetter registers an operation that sets the object in its path, and replies as the kind's PUT.
 func (r kindRoutes) registerSetter(op huma.Operation, set func(context.Context, write, json.RawMessage) (shown, error)) {
+	for _, option := range r.put.choices {
+		r.addOption(&op, option)
+	}
 	op.Middlewares = append(op.Middlewares, ignoreReadOnly(r.put.request))
 	r.addLenience(&op, r.put.request)
 	put := func(ctx context.Context, who service.Actor, in *body[json.RawMessage]) (*objectOutput, error) {
@@ -371,7 +374,9 @@ func (c creation[T, R]) register(r kindRoutes) {
 
 func (r kindRoutes) registerRemove() {
 	op := r.onOne("delete-"+r.noun, http.MethodDelete, "Remove", r.remove.doc, nil, nil)
-	r.addOption(&op, r.remove.option)
+	for _, option := range r.remove.options {
+		r.addOption(&op, option)
+	}
 	change(r.a, r.api, op, r.writers, func(ctx context.Context, who service.Actor, _ *struct{}) (*nothing, error) {
 		name, err := r.nameOf(ctx)
 		if err != nil {

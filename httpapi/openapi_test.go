@@ -99,7 +99,7 @@ func TestRoles(t *testing.T) {
 			if !slices.Contains(all[1:], o.Role) {
 				t.Fatalf("needs role %q", o.Role)
 			}
-			if own := o.ID == "change-own-password" || o.ID == "create-login"; o.changes() && o.Role == futago.RoleViewer && !own {
+			if own := o.ID == "change-own-password" || strings.HasSuffix(o.ID, "-login"); o.changes() && o.Role == futago.RoleViewer && !own {
 				t.Error("a viewer may change something")
 			}
 			path := strings.NewReplacer("{id}", "9", "{name}", "nobody", "{term}", "9", "{member}", "b").Replace(o.path)
@@ -137,8 +137,8 @@ func TestStandbyRefusesChanges(t *testing.T) {
 	s := newServer(t)
 	s.fake.leader = "b"
 	for _, o := range operations(t, s) {
-		if !o.changes() || o.ID == "create-join-token" || o.ID == "create-agent-token" || o.ID == "test-directory" || o.ID == "test-oidc" || o.ID == "create-login" {
-			continue // any manager serves these: they write nothing to the log
+		if !o.changes() || o.ID == "create-join-token" || o.ID == "create-agent-token" || o.ID == "test-directory" || o.ID == "test-oidc" || strings.HasSuffix(o.ID, "-login") {
+			continue // any manager serves these: they write nothing to the log, or propose it themselves
 		}
 		t.Run(o.ID, func(t *testing.T) {
 			path := strings.NewReplacer("{id}", "9", "{name}", "mai", "{member}", "a", "{host}", "a", "{node}", "x", "{probe}", "p").Replace(o.path)

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"context"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -39,6 +40,10 @@ func (a *API) ownAccountOperations(api huma.API) {
 		OperationID: "create-login", Method: http.MethodPost, Path: "/api/v1/logins", Tags: tags, Summary: "Exchange a password for a temporary token",
 		Description: "Needs Basic authentication. The token acts as the user on both managers for 12 hours, or until the password changes.", DefaultStatus: http.StatusCreated,
 	}, rest.Anyone, a.createLogin)
+	register(a, api, huma.Operation{
+		OperationID: "delete-login", Method: http.MethodDelete, Path: "/api/v1/logins", Tags: tags, Summary: "End the caller's login",
+		Description: "Both managers refuse the request's temporary token from then on.",
+	}, rest.Anyone, a.deleteLogin)
 }
 
 func (a *API) createLogin(ctx context.Context, _ *struct{}) (*body[login], error) {
@@ -51,8 +56,18 @@ func (a *API) createLogin(ctx context.Context, _ *struct{}) (*body[login], error
 	if err != nil {
 		return nil, err
 	}
-	end := a.o.Now().Add(sessionFor).UTC().Truncate(time.Second)
-	return &body[login]{login{loginPrefix + a.auth.sessionOf(u, end), end}}, nil
+	session, end := a.auth.newSession(ctx, u)
+	return &body[login]{login{loginPrefix + session, end}}, nil
+}
+
+func (a *API) deleteLogin(ctx context.Context, _ *struct{}) (*nothing, error) {
+	r, _ := humachi.Unwrap(exchangeOf(ctx))
+	_, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	session, isLogin := strings.CutPrefix(strings.TrimSpace(token), loginPrefix)
+	if !isLogin {
+		return nil, futago.Errorf(futago.CodeInvalid, "the request does not have the token of a login")
+	}
+	return nil, a.auth.endSession(ctx, session)
 }
 
 func (a *API) changeOwnPassword(ctx context.Context, who service.Actor, in *struct{ Body passwordChange }) (*nothing, error) {
@@ -75,7 +90,7 @@ func (a *API) changeOwnPassword(ctx context.Context, who service.Actor, in *stru
 		return nil, err
 	}
 	if err = a.o.Services.Accounts.PutUser(ctx, who, u, false); err == nil && credentialKind(r) == "session" {
-		a.auth.startSession(w, u)
+		a.auth.startSession(ctx, w, u)
 	}
 	return nil, err
 }

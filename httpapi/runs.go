@@ -3,6 +3,7 @@ package httpapi
 import (
 	"context"
 	"encoding/base32"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/internal/site/service"
@@ -28,6 +30,7 @@ type NewRuns struct {
 	Nodes       []futago.FacilityID `json:"nodes" minItems:"1" maxItems:"10000" doc:"Where: nodes and scopes."`
 	Command     string              `json:"command,omitempty" maxLength:"32768" doc:"A line for the shell. With a script, it is the program that gets the script's file as its last argument."`
 	Script      string              `json:"script,omitempty" maxLength:"262144" doc:"A script to copy to the nodes."`
+	Stdin       []byte              `json:"stdin,omitempty" doc:"Standard input of the command on a Linux node, up to 128 KiB. It is sealed, and not shown."`
 	User        string              `json:"user,omitempty" maxLength:"64" doc:"User to run as; the default is the agent's user."`
 	Login       bool                `json:"login,omitempty" doc:"Run in that user's login shell."`
 	Directory   string              `json:"directory,omitempty" maxLength:"4096" doc:"Working directory."`
@@ -63,6 +66,9 @@ func (n *NewRuns) batch(who service.Actor, now time.Time) (b futago.RunBatch, er
 	if n.Command == "" && n.Script == "" && n.Package == "" {
 		return b, futago.Errorf(futago.CodeInvalid, "body: a command or a script is required").WithAction("send one")
 	}
+	if len(n.Stdin) > limits.CommandInput || len(n.Stdin) > 0 && n.Script+n.Package != "" {
+		return b, futago.Errorf(futago.CodeInvalid, "body.stdin: excludes script and package, and has at most %d KiB", limits.CommandInput>>10)
+	}
 	if err := futago.CheckEnv(n.Env); err != nil {
 		return b, fmt.Errorf("body.env: %w", err)
 	}
@@ -94,6 +100,7 @@ func (n *NewRuns) batch(who service.Actor, now time.Time) (b futago.RunBatch, er
 		Order: futago.RunOrder{
 			Command: n.Command, Script: n.Script, Task: task, User: n.User, Login: n.Login, Directory: n.Directory, Env: n.Env,
 			KeepOutput: keep, OutputFile: n.OutputFile, AppendFile: n.AppendFile, StopCommand: n.StopCommand, Grace: n.Grace,
+			Input: base64.StdEncoding.EncodeToString(n.Stdin),
 		},
 	}, err
 }

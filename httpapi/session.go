@@ -1,11 +1,13 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
+	"errors"
 	"hash"
 	"net/http"
 	"strconv"
@@ -24,8 +26,8 @@ const (
 )
 
 // A session is "name|end|mac": signed with the cluster's key and the user's
-// present password hash, so that a new password ends it on both managers, and
-// nothing is kept on the server.
+// present password hash, so that a new password ends it on both managers. The
+// server keeps only those that were signed out.
 func (a *authenticator) session(ctx context.Context, value string) (caller, error) {
 	if strings.HasPrefix(value, ssoPrefix) {
 		return a.sso.caller(ctx, value)
@@ -56,13 +58,30 @@ func (a *authenticator) session(ctx context.Context, value string) (caller, erro
 	if u.PasswordHash == "" || !hmac.Equal([]byte(parts[2]), []byte(a.sign(u, end))) {
 		return caller{}, bad
 	}
+	if err := a.checkSignedIn(ctx, parts[2]); err != nil {
+		return caller{}, err
+	}
 	unchanged := a.unchanged(u)
-	return caller{name: u.Name, role: u.Role, check: func(ctx context.Context) error {
+	c := caller{name: u.Name, role: u.Role}
+	c.check = func(ctx context.Context) error {
 		if a.o.Now().Unix() >= end {
 			return bad
 		}
-		return unchanged(ctx)
-	}}, nil
+		return cmp.Or(a.checkSignedIn(ctx, parts[2]), unchanged(ctx))
+	}
+	c.signOut = func(ctx context.Context) error {
+		return a.o.Services.Accounts.SignOut(ctx, access.SignOut{Session: parts[2], User: u.Name, Expires: time.Unix(end, 0).UTC()})
+	}
+	return c, nil
+}
+
+// checkSignedIn refuses the signature of a session that was signed out.
+func (a *authenticator) checkSignedIn(ctx context.Context, signature string) error {
+	isOut, err := a.o.Services.Accounts.IsSignedOut(ctx, signature)
+	if isOut {
+		return access.ErrSessionEnded
+	}
+	return err
 }
 
 func (a *authenticator) sign(u futago.User, end int64) string {
@@ -88,12 +107,13 @@ func (a *authenticator) signIn(w http.ResponseWriter, r *http.Request, name, pas
 		return err
 	}
 	draft.Who, draft.Outcome = u.Name, access.SignedIn
-	a.startSession(w, u)
+	a.startSession(r.Context(), w, u)
 	return nil
 }
 
-func (a *authenticator) startSession(w http.ResponseWriter, u futago.User) {
-	setSession(w, a.sessionOf(u, a.o.Now().Add(sessionFor)))
+func (a *authenticator) startSession(ctx context.Context, w http.ResponseWriter, u futago.User) {
+	value, _ := a.newSession(ctx, u)
+	setSession(w, value)
 }
 
 func setSession(w http.ResponseWriter, value string) {
@@ -103,10 +123,36 @@ func setSession(w http.ResponseWriter, value string) {
 	})
 }
 
-func (a *authenticator) sessionOf(u futago.User, end time.Time) string {
-	return base64.RawURLEncoding.EncodeToString([]byte(u.Name)) + "|" + strconv.FormatInt(end.Unix(), 10) + "|" + a.sign(u, end.Unix())
+// newSession returns a session and its end. That comes a second earlier for each equal session that was signed out.
+func (a *authenticator) newSession(ctx context.Context, u futago.User) (value string, end time.Time) {
+	end = a.o.Now().Add(sessionFor).UTC().Truncate(time.Second)
+	for errors.Is(a.checkSignedIn(ctx, a.sign(u, end.Unix())), access.ErrSessionEnded) {
+		end = end.Add(-time.Second)
+	}
+	return base64.RawURLEncoding.EncodeToString([]byte(u.Name)) + "|" + strconv.FormatInt(end.Unix(), 10) + "|" + a.sign(u, end.Unix()), end
 }
 
-func (a *authenticator) signOut(w http.ResponseWriter) {
+// signOut ends the session of a browser on both managers. Its cookie is removed also if that fails.
+func (a *authenticator) signOut(w http.ResponseWriter, r *http.Request) error {
 	http.SetCookie(w, &http.Cookie{Name: cookieName, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode, MaxAge: -1})
+	cookies := r.CookiesNamed(cookieName)
+	if len(cookies) == 0 {
+		return nil
+	}
+	return a.endSession(r.Context(), cookies[0].Value)
+}
+
+// endSession ends a session of either kind, unless it is over.
+func (a *authenticator) endSession(ctx context.Context, value string) error {
+	if strings.HasPrefix(value, ssoPrefix) {
+		return a.sso.end(ctx, value)
+	}
+	c, err := a.session(ctx, value)
+	if futago.CodeOf(err) == futago.CodeUnauthorized {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return c.signOut(ctx)
 }

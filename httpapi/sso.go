@@ -186,17 +186,13 @@ func (s singleSignOn) Finish(w http.ResponseWriter, r *http.Request) (string, er
 	return string(next), err
 }
 
-// End implements [sso.Browser].
-func (s singleSignOn) End(r *http.Request) error {
-	cookies := r.CookiesNamed(cookieName)
-	if len(cookies) == 0 || !strings.HasPrefix(cookies[0].Value, ssoPrefix) {
-		return nil
-	}
+// end deletes a session.
+func (s singleSignOn) end(ctx context.Context, secret string) error {
 	service, err := s.service()
 	if err != nil {
 		return err
 	}
-	return service.End(r.Context(), s.idOf(cookies[0].Value))
+	return service.End(ctx, s.idOf(secret))
 }
 
 // deviceRoutes relay the device flow, because only the managers have the client's secret.

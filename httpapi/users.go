@@ -17,6 +17,7 @@ const usersPath = "/api/v1/users"
 type UserView struct {
 	Name      string      `json:"name"`
 	Role      futago.Role `json:"role"`
+	Disabled  bool        `json:"disabled,omitzero" doc:"The user cannot sign in."`
 	CreatedAt time.Time   `json:"created_at,omitzero" doc:"When it was created or last changed."`
 }
 
@@ -31,6 +32,7 @@ type NewUser struct {
 type UserChange struct {
 	Role      futago.Role `json:"role,omitempty"`
 	Password  string      `json:"password,omitempty" minLength:"12" maxLength:"1024" format:"password" writeOnly:"true" doc:"The new password."`
+	Disabled  *bool       `json:"disabled,omitempty" doc:"Whether the user is kept from signing in."`
 	Name      string      `json:"name,omitempty" doc:"The name in the path."`
 	CreatedAt time.Time   `json:"created_at,omitzero" readOnly:"true" doc:"Ignored, so that a user can be sent back as it was read."`
 }
@@ -62,7 +64,7 @@ func changeUser(ctx context.Context, w write, c UserChange) (UserView, error) {
 	if err != nil {
 		return UserView{}, err
 	}
-	if c.Role == "" && c.Password == "" {
+	if c.Role == "" && c.Password == "" && c.Disabled == nil {
 		return UserView{}, futago.Errorf(futago.CodeInvalid, "body: neither role nor password is given").WithAction("send the fields to change")
 	}
 	if c.Role != "" {
@@ -85,11 +87,26 @@ func changeUser(ctx context.Context, w write, c UserChange) (UserView, error) {
 		if err != nil {
 			return err
 		}
+		old := u
 		u.Role = cmp.Or(c.Role, u.Role)
+		if c.Disabled != nil {
+			u.Disabled = *c.Disabled
+		}
+		if losesAccess(&old, &u) {
+			own, err := w.ownTokens(ctx)
+			if err = cmp.Or(err, w.settleTokens(ctx, own)); err != nil {
+				return err
+			}
+		}
 		u.PasswordHash = cmp.Or(hash, u.PasswordHash)
 		return w.to.Accounts.PutUser(ctx, w.who, u, false)
 	})
 	return viewOf(u), err
+}
+
+// losesAccess reports whether a change disables a user, or demotes an admin. Only admins create tokens.
+func losesAccess(old, next *futago.User) bool {
+	return next.Disabled && !old.Disabled || old.Role == futago.RoleAdmin && next.Role != futago.RoleAdmin
 }
 
 func userSnapshot(ctx context.Context, b service.Services, name string) (resource.Object, error) {
@@ -105,7 +122,7 @@ func hasPassword(ctx context.Context, u futago.User, plain string) bool {
 }
 
 func viewOf(u futago.User) UserView {
-	return UserView{Name: u.Name, Role: u.Role, CreatedAt: u.CreatedAt}
+	return UserView{Name: u.Name, Role: u.Role, Disabled: u.Disabled, CreatedAt: u.CreatedAt}
 }
 
 // hashPassword waits for its turn no longer than a client would.

@@ -44,3 +44,18 @@ func (s *Store) FoundValues(ctx context.Context, session string, job futago.JobI
 	})
 	return values, err
 }
+
+// ChildSessions returns the sessions that the jobs of a session have started.
+func (s *Store) ChildSessions(ctx context.Context, session string) (children []string, err error) {
+	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		runs, err := listParts[futago.SessionRun](ctx, c, classSessionRun, runParts+"WHERE r.session = ? AND r.node = '' ORDER BY r.job", session)
+		children = nil
+		for i := range runs {
+			if runs[i].Child != "" {
+				children = append(children, runs[i].Child)
+			}
+		}
+		return err
+	})
+	return children, err
+}

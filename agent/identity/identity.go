@@ -15,6 +15,7 @@ import (
 	"encoding/pem"
 	"errors"
 	"io/fs"
+	"net/netip"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -146,7 +147,10 @@ type Enrolment struct {
 	Name  string
 	// HostNames are what the managers may know the host by from then on.
 	HostNames []string
-	Proxy     *url.URL // see [uplink.Options]
+	Addresses []netip.Addr
+	// Former is the ID of the identity that Dir holds, or "".
+	Former string
+	Proxy  *url.URL // see [uplink.Options]
 }
 
 // Enrol makes this host an agent, and keeps its identity in the data directory. It can be
@@ -165,7 +169,7 @@ func Enrol(ctx context.Context, e Enrolment) (*Identity, error) {
 	defer up.Close()
 	var id *Identity
 	err = retry(ctx, up, func() (err error) {
-		id, err = ask(ctx, up, e.Dir, key, futago.Enrolment{Token: e.Token, Name: e.Name, HostNames: e.HostNames})
+		id, err = ask(ctx, up, e.Dir, key, futago.Enrolment{Token: e.Token, Name: e.Name, HostNames: e.HostNames, Addresses: e.Addresses, Former: e.Former})
 		return err
 	})
 	if err != nil {

@@ -85,7 +85,7 @@ type grammar struct {
 	Settings eventcmd.SettingsCmd `cmd:"" help:"Show and change the settings of trap intake."`
 	User     accesscmd.UserCmd    `cmd:"" aliases:"users" help:"Manage users."`
 	Login    accesscmd.LoginCmd   `cmd:"" help:"Sign in to a cluster, so that later commands need no connection flags."`
-	Logout   accesscmd.LogoutCmd  `cmd:"" help:"Delete the saved login."`
+	Logout   accesscmd.LogoutCmd  `cmd:"" help:"End the saved login, and delete it."`
 	Token    accesscmd.TokenCmd   `cmd:"" aliases:"tokens" help:"Manage API tokens, join tokens and agent enrolment tokens."`
 	Agents   agentNoun            `cmd:"" hidden:"" lists:""`
 	Switch   clustercmd.SwitchCmd `cmd:"" help:"Transfer leadership to the other manager."`

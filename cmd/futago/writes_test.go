@@ -39,7 +39,7 @@ var oneWrite = map[string]string{
 	"discover accept": "1", "discover stop": "1", "series delete": "up --yes", "silence add": "--on x --for 1h",
 	"alert acknowledge": "1 2", "alert unacknowledge": "1 2", "alert comment": "1 2 --comment c", "alert silence": "1 2 --for 1h",
 	"alert unsilence": "1 2", "alert resolve": "1 2", "event show": "1 --confirm",
-	"user add": "x", "user set": "x --role viewer", "user password": "x", "user remove": "x --revoke-tokens",
+	"settings accept": "192.0.2.7", "user add": "x", "user disable": "x --keep-tokens", "user enable": "x", "user set": "x --role viewer", "user password": "x", "user remove": "x --revoke-tokens",
 	"token create": "x", "token join": "", "token agent": "", "agent remove": "x", "agent tokens revoke": "x", "oidc end": "x",
 	"runs stop": "x", "job retry": "x", "job accept": "x j", "job waive": "x --comment c",
 	"session start": "x", "session hold": "x j", "session release": "x j", "session skip": "x j",

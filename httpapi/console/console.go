@@ -47,9 +47,9 @@ type Options struct {
 	Services service.Services
 	// Role is the custom role that limits the services, or nil.
 	Role customRole
-	// SignIn checks a password and sets the session's cookie; SignOut removes it.
+	// SignIn checks a password and sets the session's cookie; SignOut ends the session.
 	SignIn  func(w http.ResponseWriter, r *http.Request, name, password string) error
-	SignOut func(w http.ResponseWriter)
+	SignOut func(w http.ResponseWriter, r *http.Request) error
 	// SSO is single sign-on.
 	SSO sso.Browser
 	// Caller authenticates a request.

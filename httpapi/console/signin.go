@@ -101,12 +101,14 @@ func (c *console) refuseSignIn(w http.ResponseWriter, r *http.Request, form sign
 	c.showSignIn(w, r, status, form)
 }
 
+var errSessionRemains = futago.Errorf(futago.CodeUnavailable, "this browser is signed out, but the managers could not end its session").
+	WithAction("a copy of its cookie stays valid until it expires, or the password changes")
+
 func (c *console) signOut(w http.ResponseWriter, r *http.Request) {
-	c.o.SignOut(w)
-	if c.o.SSO != nil {
-		if err := c.o.SSO.End(r); err != nil {
-			c.log.Warn("a session was only removed from its browser", "err", err)
-		}
+	if err := c.o.SignOut(w, r); err != nil {
+		c.log.Warn("a session was only removed from its browser", "err", err)
+		c.refuseSignIn(w, r, signInForm{Next: "/"}, errSessionRemains)
+		return
 	}
 	http.Redirect(w, r, "/sign-in", http.StatusSeeOther)
 }

@@ -315,6 +315,39 @@ components:
         - address
         - held
       type: object
+    AgentHost:
+      properties:
+        addresses:
+          items:
+            format: ip
+            type: string
+          type:
+            - array
+            - "null"
+        at:
+          format: date-time
+          type: string
+        nodes:
+          items:
+            description: Id of a node or a scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        twins:
+          items:
+            description: Id of a node or a scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+      type: object
     AgentStatus:
       properties:
         address:
@@ -361,6 +394,8 @@ components:
           type:
             - array
             - "null"
+        host:
+          $ref: "#/components/schemas/AgentHost"
         host_names:
           items:
             type: string
@@ -657,6 +692,9 @@ components:
           type:
             - array
             - "null"
+        origin:
+          description: "The sender of its latest event: accepted, or the address of one that is not."
+          type: string
         outcomes:
           description: What became of the latest message on each channel.
           items:
@@ -698,6 +736,9 @@ components:
           type:
             - array
             - "null"
+        raised_by:
+          description: The same for the event that has opened it. An address here can also end it.
+          type: string
         registered:
           description: Its node is a registered one, whose removal closes the alert.
           type: boolean
@@ -4253,6 +4294,8 @@ components:
             - "null"
         id:
           type: string
+        replace:
+          type: boolean
         used:
           description: Number of agents that have enrolled with it.
           format: int64
@@ -5733,6 +5776,13 @@ components:
     IntakeSettings:
       additionalProperties: false
       properties:
+        accepted_senders:
+          description: Address prefixes of relays and NAT, whose events start jobs and end alerts as those of nodes do.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         communities:
           description: "The accepted SNMP communities. Default: all."
           items:
@@ -8592,7 +8642,7 @@ components:
           description: "With via: _agent, the path of a Unix socket to use instead of the port."
           type: string
         tls:
-          description: Connect with TLS.
+          description: Require TLS, and verify the server. Without it, PostgreSQL and MySQL get unverified TLS if they offer it.
           type: boolean
         user:
           description: The account to sign in as.
@@ -9081,6 +9131,9 @@ components:
           type:
             - array
             - "null"
+        replace:
+          description: Let a reinstalled host replace the agent that has its name and addresses.
+          type: boolean
         valid:
           description: "Validity period of the token: 1m to 43800h; the default is 1h."
           examples:
@@ -9198,6 +9251,10 @@ components:
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
           x-futago-format: duration
+        stdin:
+          contentEncoding: base64
+          description: Standard input of the command on a Linux node, up to 128 KiB. It is sealed, and not shown.
+          type: string
         stop_command:
           description: Command that stops the run. Without one its process group gets SIGTERM, and SIGKILL after grace.
           maxLength: 32768
@@ -9338,6 +9395,12 @@ components:
           type: string
         notes:
           type: string
+        plain_variables:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         platform:
           description: Kind of system.
           enum:
@@ -9464,6 +9527,13 @@ components:
         notes:
           description: Free text for people.
           type: string
+        plain_variables:
+          description: Variables that are no secrets, although their names are those of credentials.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         platform:
           description: Kind of system.
           enum:
@@ -11423,6 +11493,8 @@ components:
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
           x-futago-format: duration
+        input:
+          type: string
         job:
           type: string
         keep_output:
@@ -14044,6 +14116,9 @@ components:
           format: date-time
           readOnly: true
           type: string
+        disabled:
+          description: Whether the user is kept from signing in.
+          type: boolean
         name:
           description: The name in the path.
           type: string
@@ -14065,6 +14140,10 @@ components:
           format: date-time
           readOnly: true
           type: string
+        disabled:
+          description: The user cannot sign in.
+          readOnly: true
+          type: boolean
         name:
           description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
@@ -27384,6 +27463,28 @@ paths:
         - cluster
       x-futago-role: admin
   /api/v1/logins:
+    delete:
+      description: Both managers refuse the request's temporary token from then on. Requires the role viewer.
+      operationId: delete-login
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: End the caller's login
+      tags:
+        - accounts
+      x-futago-role: viewer
     post:
       description: Needs Basic authentication. The token acts as the user on both managers for 12 hours, or until the password changes. Requires the role viewer.
       operationId: create-login
@@ -42759,7 +42860,7 @@ paths:
       x-futago-role: admin
   /api/v1/users/{name}:
     delete:
-      description: The last admin cannot be removed. A warning names each API token that the user created. Requires the role admin.
+      description: The last admin cannot be removed. If the user has created API tokens, say what becomes of them. Requires the role admin.
       operationId: delete-user
       parameters:
         - description: Change only the object with this ETag.
@@ -42781,6 +42882,11 @@ paths:
         - description: Also remove the API tokens that the user created.
           in: query
           name: revoke_tokens
+          schema:
+            type: boolean
+        - description: Keep the API tokens that the user created.
+          in: query
+          name: keep_tokens
           schema:
             type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -42936,6 +43042,16 @@ paths:
           schema:
             maxLength: 64
             type: string
+        - description: Also remove the API tokens that the user created.
+          in: query
+          name: revoke_tokens
+          schema:
+            type: boolean
+        - description: Keep the API tokens that the user created.
+          in: query
+          name: keep_tokens
+          schema:
+            type: boolean
         - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
@@ -43040,7 +43156,7 @@ paths:
         - accounts
       x-futago-role: admin
     put:
-      description: The user must exist, and what is left out stays. A new password ends the user's sessions. Requires the role admin.
+      description: The user must exist, and what is left out stays. A new password ends the user's sessions. To demote or disable a user who has created API tokens, say what becomes of them. Requires the role admin.
       operationId: change-user
       parameters:
         - description: Change only the object with this ETag.
@@ -43059,6 +43175,16 @@ paths:
           schema:
             maxLength: 64
             type: string
+        - description: Also remove the API tokens that the user created.
+          in: query
+          name: revoke_tokens
+          schema:
+            type: boolean
+        - description: Keep the API tokens that the user created.
+          in: query
+          name: keep_tokens
+          schema:
+            type: boolean
         - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient

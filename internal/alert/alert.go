@@ -60,6 +60,8 @@ type Alert struct {
 
 	Answered bool    `json:"answered,omitzero" doc:"Its check gets an answer, so the alert does not mean that its node is down."`
 	OwnHost  bool    `json:"own_host,omitzero" doc:"Its syslog message had one of the node's own names, so no relayed host can clear it."`
+	Origin   Origin  `json:"origin,omitzero" since:"9" doc:"The sender of its latest event: accepted, or the address of one that is not."`
+	RaisedBy Origin  `json:"raised_by,omitzero" since:"9" doc:"The same for the event that has opened it. An address here can also end it."`
 	Scrape   *Scrape `json:"scrape,omitzero" doc:"Where the alert of a scrape comes from."`
 	Beside   bool    `json:"beside,omitzero" doc:"It opened beside the item's other problem, so it has the label concern and its own fingerprint."`
 	Degraded bool    `json:"degraded,omitzero" doc:"Its check reports a warning of its own, and has not failed."`

@@ -70,6 +70,7 @@ var BuiltIn = []string{
 	"rules-overloaded",
 	"safe-mode",
 	"secret-unreadable",
+	"sender-ignored",
 	"sender-silent",
 	"task-panic",
 	"token-expiry",

@@ -50,6 +50,8 @@ type Signal struct {
 	Annotations map[string]string
 	// Answered and OwnHost are stored in the alert; see [Alert].
 	Answered, OwnHost bool
+	// Origin and RaisedBy are stored in the alert; see [Alert].
+	Origin, RaisedBy Origin
 	// Target is the exporter that a scrape has checked, if any.
 	Target *Target
 	// Explainers are the alerts that would report the same fault.

@@ -83,7 +83,7 @@ func variableLabels(nodes *node.Index, id string) map[string]string {
 	labels := map[string]string{}
 	node, _ := nodes.Node(futago.FacilityID(id))
 	for name, value := range node.Variables {
-		secret := credential.Named(name) || len(credential.In("url", name, value))+len(credential.In("env", name, value)) > 0
+		secret := futago.IsCredentialName(name) || len(credential.In("url", name, value))+len(credential.In("env", name, value)) > 0
 		if !secret {
 			labels[name] = value
 		}

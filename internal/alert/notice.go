@@ -82,6 +82,8 @@ type Notice struct {
 	FirstSeen time.Time `json:"first_seen,omitzero" doc:"The first check that showed the problem, if that was before since."`
 	// EndedAt is set in a recovery or removal, and if the problem is already over.
 	EndedAt time.Time `json:"ended_at,omitzero"`
+	// Origin is set for a job channel, if the sender of the alert's event is not accepted.
+	Origin Origin `json:"origin,omitzero" since:"9"`
 	// Onset is that of the [Signal]. It is not stored.
 	Onset time.Time `json:"-"`
 	// MayRepeat says that a lost part of the history may have started a job for the same change.

@@ -176,6 +176,9 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 		n.Annotations = a.Annotations
 		n.Onset, n.FirstSeen = a.onset, a.FirstSeen
 		n.Beside = a.Beside
+		if job && a.Origin.IsUnaccepted() {
+			n.Origin = a.Origin
+		}
 		n.Group = s.groupKey(d)
 		n.MoreLabels = s.moreLabels(a, m.Channel)
 		if a.Ack != nil && a.Open() {

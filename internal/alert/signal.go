@@ -280,6 +280,7 @@ func (s *State) adopt(a *Alert, now time.Time, sig Signal) {
 	a.say(sig)
 	a.NoData = sig.NoData
 	a.Event = sig.Event
+	a.Origin, a.RaisedBy = sig.Origin, sig.RaisedBy
 	a.Exceeded = sig.Exceeded
 	a.Exact = sig.Exact
 	a.Detail = sig.Detail

@@ -195,6 +195,7 @@ func (s *State) inform(now time.Time, sig Signal) {
 	a := s.raise(now, sig.Subject)
 	a.say(sig)
 	a.onset = sig.Onset
+	a.Origin = sig.Origin
 	a.Priority, a.Detail, a.Unit, a.Event, a.ChangedAt = Info, sig.Detail, sig.Unit, sig.Event, now
 	s.index(a)
 	s.logSignal(a, now, string(Info), sig)

@@ -25,7 +25,12 @@ type User struct {
 	// PasswordHash is an argon2id string in PHC form.
 	PasswordHash string    `json:"password_hash"`
 	CreatedAt    time.Time `json:"created_at"`
+	// Disabled says that the user cannot sign in.
+	Disabled bool `json:"disabled,omitzero" since:"9"`
 }
+
+// Administers reports whether the user is an admin who can sign in.
+func (u *User) Administers() bool { return u.Role == RoleAdmin && !u.Disabled }
 
 // Token is an API token. Only the hash of its secret is kept.
 type Token struct {

@@ -24,6 +24,19 @@ type Agent struct {
 	EnrolledAt time.Time `json:"enrolled_at"`
 	EnrolledBy string    `json:"enrolled_by"` // who made the token
 	ExpiresAt  time.Time `json:"expires_at"`  // of the certificate
+	// Host is nil until an agent from before cluster version 9 has polled.
+	Host *AgentHost `json:"host,omitzero" since:"9"`
+}
+
+// AgentHost tells an agent's host from others with the same name.
+type AgentHost struct {
+	// Addresses are those that the agent has reported At that time.
+	Addresses []netip.Addr `json:"addresses,omitzero"`
+	At        time.Time    `json:"at,omitzero"`
+	// Nodes are those that an agent with an ordinary token has served.
+	Nodes []FacilityID `json:"nodes,omitzero"`
+	// Twins have come later, with the name and address of one of Nodes. Each waits for its own agent.
+	Twins []FacilityID `json:"twins,omitzero"`
 }
 
 // AgentPoll is what an agent says of itself each time it asks for topics.
@@ -164,6 +177,8 @@ type RunOrder struct {
 	// ScriptBytes marks a script that is not UTF-8. The manager sets it on delivery, so that
 	// an agent that cannot restore the bytes refuses the run.
 	ScriptBytes bool `json:"script_bytes,omitzero"`
+	// Input is the standard input of Command in base64, sealed. The manager moves both into a script on delivery.
+	Input string `json:"input,omitzero" since:"9"`
 	// Shell runs Command and StopCommand. The manager moves it into them on delivery.
 	Shell string `json:"shell,omitzero"`
 	// SecretValues names the variables whose values in the output are secret. An agent that cannot
@@ -281,6 +296,8 @@ type AgentToken struct {
 	Facilities []FacilityID `json:"facilities,omitempty"`
 	CreatedBy  string       `json:"created_by"`
 	ExpiresAt  time.Time    `json:"expires_at"`
+	// Replace lets a host take the place of an agent that has its name and addresses.
+	Replace bool `json:"replace,omitzero" since:"9"`
 }
 
 // Enrolment asks for an agent's certificate.
@@ -292,7 +309,10 @@ type Enrolment struct {
 	Name string `json:"name,omitempty"`
 	// HostNames are those that its polls will have, see [Agent.KnownAs].
 	HostNames []string `json:"host_names,omitempty"`
-	CSR       string   `json:"csr"` // PKCS #10, PEM; of the key alone
+	// Addresses are the host's, and Former is the agent that its data directory has held.
+	Addresses []netip.Addr `json:"addresses,omitempty"`
+	Former    string       `json:"former,omitempty"`
+	CSR       string       `json:"csr"` // PKCS #10, PEM; of the key alone
 }
 
 // Enrolled answers an [Enrolment].

@@ -465,13 +465,13 @@ func (c *jobCheck) variable(i int) error {
 		return Errorf(CodeInvalid, "a secret cannot have choices")
 	case v.PerNode && !c.runsOnEachNode(v.Job):
 		return Errorf(CodeInvalid, "per_node requires a job that runs on all its nodes").WithAction("name such a job, or leave out per_node")
-	case v.Ask == "" && (v.Type != "" && v.Type != JobTypeSecret || v.Choices != nil), v.Job == "" && v.Pattern != "":
-		return Errorf(CodeInvalid, "type and choices require ask, and pattern requires job")
+	case v.Ask == "" && v.Choices != nil, v.Job == "" && v.Pattern != "":
+		return Errorf(CodeInvalid, "choices require ask, and pattern requires job")
 	case v.Ask == "" && v.Job == "" && v.Value == nil:
 		return Errorf(CodeInvalid, "it has no source").WithAction("give it a value, or ask or job")
 	case !slices.Contains([]JobType{"", JobTypeText, JobTypeNumber, JobTypeDate, JobTypeSecret}, v.Type):
 		return Errorf(CodeInvalid, "type %q is unknown", v.Type).WithAction("use text, number, date or secret")
-	case v.Ask != "" && v.Value != nil && !strings.Contains(*v.Value, "{{"): // otherwise its session fills it in
+	case v.Job == "" && v.Value != nil && !strings.Contains(*v.Value, "{{"): // otherwise its session fills it in
 		return v.Accepts(*v.Value)
 	case v.Job == "":
 		return nil

@@ -65,7 +65,9 @@ type Node struct {
 	SSH         *SSHAccess        `json:"ssh,omitempty"`
 	WinRM       *WinRMAccess      `json:"winrm,omitempty"`
 	Variables   map[string]string `json:"variables,omitempty"`
-	Notes       string            `json:"notes,omitempty"`
+	// PlainVariables names the variables that are no secrets, whatever their names.
+	PlainVariables []string `json:"plain_variables,omitzero" since:"9"`
+	Notes          string   `json:"notes,omitempty"`
 	// Via is the node or scope whose agent runs this node's network checks.
 	Via FacilityID `json:"via,omitzero"`
 	// Credentials names shared credentials. They precede those of its scopes.
@@ -119,10 +121,8 @@ type Inventory struct {
 	HostKey    string `json:"host_key,omitzero"`
 }
 
-// WithSecrets returns a copy of the node in which f has replaced each secret that is set;
-// the field is named as in JSON, "ssh.password". It ends with the first error of f. The
-// copy shares with the node whatever has no secrets.
-func (n Node) WithSecrets(f func(field string, s Secret) (Secret, error)) (Node, error) {
+// WithAccessSecrets is [Node.WithSecrets] for those of SNMP, SSH and WinRM.
+func (n Node) WithAccessSecrets(f func(field string, s Secret) (Secret, error)) (Node, error) {
 	var err error
 	replace := func(field string, s *Secret) {
 		if *s != "" && err == nil {

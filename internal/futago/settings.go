@@ -205,9 +205,14 @@ type IntakeSettings struct {
 	// CustomTrapTokens are SHA-256 hashes (hexadecimal) of the bearer tokens
 	// that custom traps must carry; empty asks for none.
 	CustomTrapTokens []string `json:"custom_trap_tokens,omitempty"`
+	// AcceptedSenders are the relays and NAT addresses whose events start jobs and end alerts, as those of nodes do.
+	AcceptedSenders []netip.Prefix `json:"accepted_senders,omitzero" since:"9"`
 	// TimeZone is the IANA zone of dates without one; "" is UTC.
 	TimeZone string `json:"time_zone,omitempty"`
 }
+
+// MaxAcceptedSenders bounds [IntakeSettings.AcceptedSenders].
+const MaxAcceptedSenders = 10_000
 
 // Rule returns the de-duplication rule for a sender.
 func (s *IntakeSettings) Rule(k Kind, a netip.Addr) DedupRule {
@@ -277,6 +282,12 @@ func (s *IntakeSettings) Validate() error {
 			return Errorf(CodeInvalid, "custom_trap_tokens[%d] is not a SHA-256 in hexadecimal", i).
 				WithAction("printf %%s TOKEN | sha256sum")
 		}
+	}
+	if len(s.AcceptedSenders) > MaxAcceptedSenders {
+		return Errorf(CodeInvalid, "accepted_senders has more than %d entries", MaxAcceptedSenders)
+	}
+	if i := slices.IndexFunc(s.AcceptedSenders, func(p netip.Prefix) bool { return !p.IsValid() }); i >= 0 {
+		return Errorf(CodeInvalid, "accepted_senders[%d] has no address prefix", i).WithAction(`write it like "192.0.2.0/24"`)
 	}
 	if _, err := time.LoadLocation(s.TimeZone); err != nil {
 		return Errorf(CodeInvalid, "time_zone %q is unknown", s.TimeZone).WithAction(`use an IANA name like "Asia/Tokyo"`)

@@ -21,3 +21,6 @@ const (
 	// FileBytes limits a file of definitions.
 	FileBytes = 8 << 20
 )
+
+// CommandInput is how many bytes of standard input a command can get. Encoded, they fit in a script.
+const CommandInput = 128 << 10

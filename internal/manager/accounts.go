@@ -32,7 +32,7 @@ func (s accountService) PutUser(ctx context.Context, a service.Actor, u futago.U
 	u.CreatedAt = s.m.now().UTC()
 	return serve.SetObjects(ctx, s.m.services.Host, a, kinds.Users, func(ctx context.Context) ([]futago.User, error) {
 		stored, err := s.User(ctx, u.Name)
-		if err == nil && stored.Role == u.Role && stored.PasswordHash == u.PasswordHash {
+		if err == nil && stored.Role == u.Role && stored.PasswordHash == u.PasswordHash && stored.Disabled == u.Disabled {
 			u = stored
 		}
 		if create && err == nil {

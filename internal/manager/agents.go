@@ -140,6 +140,10 @@ func (s agentService) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.A
 			return func(bool) {}
 		}
 	}
+	if err := s.recordHost(&a, p); err != nil {
+		answer(futago.AgentOrders{}, err)
+		return func(bool) {}
+	}
 	classifyNodes(s.m, a, p)
 	term := s.m.leadership.Load()
 	if term != nil && !p.Trial {

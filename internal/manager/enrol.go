@@ -25,6 +25,8 @@ const (
 	maxAgentName = 255
 	// maxHostNames is how many names a host may have.
 	maxHostNames = 8
+	// maxHostAddresses is how many addresses it may report.
+	maxHostAddresses = 1024
 )
 
 // apiAddresses are where agents find the managers: the floating addresses first, for the
@@ -72,6 +74,9 @@ func (s agentService) EnrolAgent(ctx context.Context, e futago.Enrolment) (futag
 	if len(e.HostNames) > maxHostNames {
 		return futago.Enrolled{}, futago.Errorf(futago.CodeInvalid, "host_names: a host may have at most %d", maxHostNames)
 	}
+	if len(e.Addresses) > maxHostAddresses {
+		return futago.Enrolled{}, futago.Errorf(futago.CodeInvalid, "addresses: a host may have at most %d", maxHostAddresses)
+	}
 	for _, name := range append([]string{e.Name}, e.HostNames...) {
 		if name == "" || len(name) > maxAgentName || strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) }) {
 			return futago.Enrolled{}, futago.Errorf(futago.CodeInvalid, "name: is required; agent and host names must be at most %d printable bytes", maxAgentName)
@@ -80,9 +85,21 @@ func (s agentService) EnrolAgent(ctx context.Context, e futago.Enrolment) (futag
 	if err := s.m.services.Agents.CheckRevocation(ctx, token); err != nil {
 		return futago.Enrolled{}, err
 	}
-	return s.certify(ctx, key, &token, futago.Agent{
+	a := futago.Agent{
 		ID: key.AgentID(token.ID), Name: e.Name, Facilities: token.Facilities, KnownAs: e.HostNames, EnrolledAt: now.UTC(), EnrolledBy: token.CreatedBy,
-	})
+	}
+	turn := s.m.enrolling.of(e.HostNames)
+	turn.Lock()
+	defer turn.Unlock()
+	replaced, err := s.admitHost(ctx, &a, &token, &e)
+	if err != nil {
+		return futago.Enrolled{}, err
+	}
+	enrolled, err := s.certify(ctx, key, &token, a)
+	for i := 0; err == nil && i < len(replaced); i++ {
+		err = s.RemoveAgent(ctx, actor(a), replaced[i].ID)
+	}
+	return enrolled, err
 }
 
 func (s agentService) RenewAgent(ctx context.Context, a futago.Agent, e futago.Enrolment) (futago.Enrolled, error) {
@@ -90,6 +107,7 @@ func (s agentService) RenewAgent(ctx context.Context, a futago.Agent, e futago.E
 	if err != nil {
 		return futago.Enrolled{}, err
 	}
+	a.Host = nil // an entry with a host changes nothing else
 	return s.certify(ctx, key, nil, a)
 }
 

@@ -3,9 +3,11 @@ package manager
 import (
 	"context"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/run/server/runsecrets"
 )
 
 // sealFound encrypts the secret values in a result, before it reaches the log.
@@ -27,7 +29,11 @@ func (o orders) sealFound(ctx context.Context, r *futago.RunResult) error {
 		return err
 	}
 	r.Captured = maps.Clone(r.Captured)
-	for _, name := range run.Batch.Order.SecretValues {
+	holders, err := runsecrets.Finder{Replica: ses.replica}.Holders(ctx, &run, r.Captured)
+	if err != nil {
+		return err
+	}
+	for _, name := range slices.Concat(run.Batch.Order.SecretValues, holders) {
 		value, ok := r.Captured[name]
 		if !ok {
 			continue

@@ -93,10 +93,11 @@ type Manager struct {
 	platforms     registrations
 	leadership    atomic.Pointer[leadership] // nil while this manager does not lead
 
-	agentCA *member.AgentCA
-	agents  *agents.List
-	off     switches
-	room    headroom
+	agentCA   *member.AgentCA
+	enrolling hostTurns
+	agents    *agents.List
+	off       switches
+	room      headroom
 
 	transfers *transfer.Store // nil on the third vote
 	logs      *logs.Store     // likewise

@@ -59,7 +59,7 @@ func (s *requestSchema) takesSecret(all map[string]*requestSchema, within []stri
 		return all[filepath.Base(s.Ref)].takesSecret(all, append(within, s.Ref))
 	}
 	for name, field := range s.Properties {
-		if credential.Named(name) || credential.Bearing(name) || name == "variables" || name == "community" || field.takesSecret(all, within) {
+		if futago.IsCredentialName(name) || credential.Bearing(name) || name == "variables" || name == "community" || field.takesSecret(all, within) {
 			return true
 		}
 	}

@@ -39,7 +39,7 @@ var unrepeatedWrites = map[string]string{
 	"it needs a finished scan":                                                  "accept-scan",
 	"it changes no configuration; TestSimDismissalStays covers it":              "dismiss-offer",
 	"it stores nothing": "test-channel test-draft-channel test-directory test-monitor test-oidc test-rules walk-snmp",
-	"it issues or revokes a credential": `create-agent-token delete-agent-token delete-agent create-join-token create-login
+	"it issues or revokes a credential": `create-agent-token delete-agent-token delete-agent create-join-token create-login delete-login
 		create-call-url end-oidc-session change-own-password`,
 	"it operates the cluster": `confirm-clock confirm-fence drill drill-fence put-maintenance end-maintenance end-safe-mode
 		rotate-secret-key switch put-third-vote`,

@@ -35,6 +35,8 @@ import (
 // receivers, the spool and the API outlive it: while there is none, traps are
 // kept and the API says why.
 type session struct {
+	groupAddresses groupAddresses
+
 	store   *store.Store
 	search  *search.Index
 	machine *machine.Machine

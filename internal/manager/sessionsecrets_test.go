@@ -113,3 +113,63 @@ func TestJobPrintsSecretsOfItsSession(t *testing.T) {
 		}
 	}
 }
+
+func TestSecretsOfOneRoot(t *testing.T) {
+	t.Parallel()
+	s, ctx := newSite(t, member.ThirdVoteRegister), t.Context()
+	s.start(futago.MemberA)
+	at, address := s.leader(futago.MemberA), netip.MustParseAddr("192.0.2.1")
+	s.awaitReply(at, "/status", newestVersion)
+	s.must(s.putNode(at, futago.Node{
+		ID: "web1", Platform: futago.PlatformLinux, HostNames: []string{"web1"}, Addresses: []netip.Addr{address},
+		Variables: map[string]string{"db_password": "of-the-node"},
+	}))
+	agent, err := simagent.Enrol(ctx, s.agentToken(at, map[string]any{}), "web1")
+	s.must(err)
+	defer agent.Close()
+	s.set(at, `{id: child, variables: [{name: API_TOKEN, value: of-the-child}], jobs: [{id: write, on: web1, run: {command: x, env: {A: '{{node.db_password}}'}}}]}`)
+	s.set(at, `{id: parent, variables: [{name: LINE, job: print, pattern: '(.+)'}], jobs: [
+		{id: call, start: {unit: child}},
+		{id: print, on: web1, when: {job: call}, run: {command: x}},
+		{id: use, on: web1, when: {job: print}, run: {command: x, env: {GOT: '{{LINE}}'}}}]}`)
+	session := s.startSession(at, httpapi.NewSession{Unit: "parent"})
+	play := func(job, stdout string, found map[string]string) (order futago.RunOrder) {
+		s.eventually("the order of "+job, func() error {
+			orders, err := agent.Poll(ctx, address, 50*time.Millisecond)
+			for _, topic := range orders.Topics {
+				if topic.Run != nil && topic.Run.Job == job {
+					order = *topic.Run
+					return nil
+				}
+			}
+			return fmt.Errorf("got %+v, %w", orders.Topics, err)
+		})
+		s.must(agent.Call(ctx, "/agent/v1/runs/start", futago.RunStart{Run: order.Run, Facility: "web1", Request: "r", Instance: agent.ID}, &futago.RunGrant{}))
+		s.must(agent.Call(ctx, "/agent/v1/runs/end", futago.RunResult{
+			Run: order.Run, Facility: "web1", Request: "r", End: futago.RunExited,
+			Stdout: futago.Output{Size: uint64(len(stdout)), Tail: []byte(stdout)}, Captured: found, WholeValues: found != nil,
+		}, nil))
+		return order
+	}
+
+	if got := play("write", "", nil).Env["A"]; got != "of-the-node" {
+		t.Errorf("the node's variable is %q", got)
+	}
+	const line = "key of-the-child"
+	printed := play("print", line, map[string]string{"LINE": line})
+	if got := play("use", "", nil).Env["GOT"]; got != line {
+		t.Errorf("the found value is %q", got)
+	}
+	s.rest(at, 201, "POST", "/runs", `{"nodes":["web1"],"command":"cat","stdin":"b2YtdGhlLWlucHV0"}`)
+	if script := play("", "", nil).Script; !strings.Contains(script, "b2YtdGhlLWlucHV0") {
+		t.Errorf("the agent gets no input: %s", script)
+	}
+	for _, path := range []string{"/sessions/" + session, "/runs", "/runs/" + printed.Run, "/runs/" + printed.Run + "/log", "/nodes/web1", "/jobs/child"} {
+		reply, _ := s.rest(at, 200, "GET", path, "")
+		for _, secret := range []string{"of-the-", "b2YtdGhl", futago.SealedPrefix} {
+			if strings.Contains(reply, secret) {
+				t.Errorf("%s has %s: %s", path, secret, reply)
+			}
+		}
+	}
+}

@@ -71,7 +71,7 @@ each: true
 ---
 name: mail
 start: {unit: u}
-event: {kinds: [customtrap], pattern: 'event (?P<number>\d+)'}
+event: {kinds: [customtrap], source: 127.0.0.0/8, pattern: 'event (?P<number>\d+)'}
 limit: {sessions: 1000, within: 1h}
 `))
 	var first time.Time

@@ -23,11 +23,15 @@ func TestTokensOfARemovedUser(t *testing.T) {
 		admin.s.must(json.Unmarshal([]byte(reply), &created))
 		tokens[user] = remote{admin.s, admin.at, "Bearer " + created.Token}
 	}
+	admin.do(422, "DELETE", "users/ann", "")
+	admin.do(422, "PUT", "users/ann", `{"role":"viewer"}`)
+	admin.do(422, "PUT", "users/ann", `{"disabled":true}`)
+	admin.do(422, "DELETE", "users/ann?keep_tokens=true&revoke_tokens=true", "")
 	for _, c := range []struct {
 		user, query, note string
 		status            int
 	}{
-		{"ann", "", "stays valid", 200},
+		{"ann", "?keep_tokens=true", "stays valid", 200},
 		{"bob", "?revoke_tokens=true&dry_run=true", "would be revoked", 200},
 		{"bob", "?revoke_tokens=true", "is revoked", 401},
 	} {
@@ -49,4 +53,35 @@ func TestTokensOfARemovedUser(t *testing.T) {
 	admin.do(201, "POST", "users", `{"name":"joe","role":"admin","password":"a long password"}`) // the last admin cannot be removed
 	admin.do(204, "DELETE", "users/eve?revoke_tokens=true", "")
 	as.do(401, "GET", "whoami", "")
+}
+
+func TestLosingAccess(t *testing.T) {
+	admin := newAdmin(t)
+	admin.do(201, "POST", "users", `{"name":"joe","role":"admin","password":"a long password"}`)
+	admin.do(201, "POST", "users", `{"name":"ann","role":"admin","password":"a long password"}`)
+	ann := remote{admin.s, admin.at, "Basic " + base64.StdEncoding.EncodeToString([]byte("ann:a long password"))}
+	issue := func(path, body string) remote {
+		var created struct{ Token string }
+		reply, _ := ann.do(201, "POST", path, body)
+		admin.s.must(json.Unmarshal([]byte(reply), &created))
+		return remote{admin.s, admin.at, "Bearer " + created.Token}
+	}
+
+	first := issue("logins", "")
+	first.do(204, "DELETE", "logins", "")
+	first.do(401, "GET", "whoami", "")
+	second := issue("logins", "") // perhaps in the same second
+	second.do(200, "GET", "whoami", "")
+
+	token := issue("tokens", `{"name":"ci","role":"admin"}`)
+	admin.do(200, "PUT", "users/ann?keep_tokens=true", `{"disabled":true}`)
+	ann.do(401, "GET", "whoami", "")
+	second.do(401, "GET", "whoami", "")
+	token.do(200, "GET", "whoami", "")
+	admin.do(409, "DELETE", "users/joe", "") // a disabled admin does not count
+
+	admin.do(200, "PATCH", "users/ann", `{"disabled":false}`)
+	ann.do(200, "GET", "whoami", "")
+	admin.do(200, "PUT", "users/ann?revoke_tokens=true", `{"role":"viewer"}`)
+	token.do(401, "GET", "whoami", "")
 }

@@ -37,7 +37,7 @@ type SQL struct {
 	Socket   string `json:"socket,omitzero" vars:"text" doc:"With via: _agent, the path of a Unix socket to use instead of the port."`
 	Database string `json:"database,omitempty" vars:"text"`
 	Login
-	TLS bool `json:"tls,omitempty"`
+	TLS bool `json:"tls,omitempty" doc:"Require TLS, and verify the server. Without it, PostgreSQL and MySQL get unverified TLS if they offer it."`
 	Trust
 	Query      string   `json:"query,omitempty" doc:"Default: SELECT 1 AS value."`
 	Args       []string `json:"args,omitempty" vars:"text" doc:"Values of the query's placeholders."`

@@ -109,7 +109,7 @@ func NewTarget(c *Check, n *futago.Node, keys resource.Keys) (*Target, error) {
 	} else if c.IdentitySource() == FromSSH {
 		t.Node.Inventory = FromSSH.Part(n.Inventory)
 	}
-	t.Node, err = t.Node.WithSecrets(func(field string, sealed futago.Secret) (futago.Secret, error) {
+	t.Node, err = t.Node.WithAccessSecrets(func(field string, sealed futago.Secret) (futago.Secret, error) {
 		plain, err := keys.Open(sealed)
 		if err != nil {
 			return "", invalidf("the node's %s cannot be opened: %v", field, err)
@@ -125,7 +125,7 @@ func NewTarget(c *Check, n *futago.Node, keys resource.Keys) (*Target, error) {
 
 // Opened returns the node with its secrets in plain text, and those secrets.
 func (t *Target) Opened() (_ *futago.Node, secrets []string) {
-	n, _ := t.Node.WithSecrets(func(field string, _ futago.Secret) (futago.Secret, error) { // this never fails
+	n, _ := t.Node.WithAccessSecrets(func(field string, _ futago.Secret) (futago.Secret, error) { // this never fails
 		secrets = append(secrets, string(t.Secrets[field]))
 		return futago.Secret(t.Secrets[field]), nil
 	})

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/text/credential"
@@ -22,6 +23,12 @@ type Mask struct {
 	messages, names *runoutput.Masker
 }
 
+// MaskOf returns the mask of some secrets.
+func MaskOf(secrets []string) *Mask {
+	masker := runoutput.NewMasker(secrets)
+	return &Mask{messages: masker, names: masker}
+}
+
 // NewMask returns the mask of an opened check and of its node's credentials, or nil if there are no secrets.
 func NewMask(c *Check, ofNode ...string) *Mask {
 	names := slices.DeleteFunc(slices.Clone(ofNode), func(s string) bool { return len(s) < minToken }) // such as the community "public"
@@ -35,7 +42,7 @@ func NewMask(c *Check, ofNode ...string) *Mask {
 		}
 		all = append(all, s)
 		name, env := strings.CutPrefix(field, "command.env.")
-		if _, number := ParseNumber(s); number || env && len(s) < minToken && !credential.Named(name) {
+		if _, number := ParseNumber(s); number || env && len(s) < minToken && !futago.IsCredentialName(name) {
 			return
 		}
 		names = append(names, s)
@@ -43,7 +50,7 @@ func NewMask(c *Check, ofNode ...string) *Mask {
 			return
 		}
 		for _, piece := range parsedPieces(s) {
-			if _, number := ParseNumber(piece); !number && len(piece) >= credential.MinLength && (len(piece) >= minToken || credential.Named(name)) {
+			if _, number := ParseNumber(piece); !number && len(piece) >= credential.MinLength && (len(piece) >= minToken || futago.IsCredentialName(name)) {
 				all, names = append(all, piece), append(names, piece)
 			}
 		}

@@ -76,9 +76,15 @@ func checkNode(n *futago.Node) error {
 			return err
 		}
 	}
+	if len(n.PlainVariables) > maxList {
+		return invalid("there are more than %d host names, addresses or variables", maxList)
+	}
 	for name, v := range n.Variables {
 		if !futago.FacilityID(name).Valid() {
 			return invalid("%q is not a valid variable name", name).WithAction("use letters, digits and . _ @ -, a letter or digit first")
+		}
+		if futago.Secret(v).Sealed() && n.IsSecret(name) { // it was checked in clear
+			continue
 		}
 		if err := checkLine("variable "+name, v); err != nil {
 			return err

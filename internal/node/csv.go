@@ -154,7 +154,7 @@ func (x *Index) WriteCSV(w io.Writer) error {
 	rows := make([]row, len(x.Repository().Nodes))
 	vars := map[string]bool{}
 	for i := range rows {
-		rows[i] = row{x.Repository().Nodes[i], x.ListedIn(x.Repository().Nodes[i].ID)}
+		rows[i] = row{MaskedNode(x.Repository().Nodes[i]), x.ListedIn(x.Repository().Nodes[i].ID)}
 		for name := range rows[i].Variables {
 			vars[variablePrefix+name] = true
 		}

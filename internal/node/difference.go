@@ -81,6 +81,14 @@ func difference(id futago.FacilityID, scope bool, old, changed any, exists bool)
 
 // fields returns what a node or scope is in JSON, without its levels.
 func fields(v any) map[string]any {
+	if n, isNode := v.(*futago.Node); isNode { // as JSON masks its other secrets
+		v, _ = n.WithSecretVariables(func(_ string, s futago.Secret) (futago.Secret, error) { // this never fails
+			if s.Sealed() {
+				return s, nil
+			}
+			return futago.Masked, nil
+		})
+	}
 	out := map[string]any{}
 	var open func(prefix string, v any)
 	open = func(prefix string, v any) {

@@ -173,6 +173,11 @@ func Retargeted(field, changed string) error {
 // secret opened. An unchanged secret keeps its sealed text, and the object its revision.
 func seal[T any](v *T, stored map[string]string, x vault) error {
 	return replaceSecrets(v, func(at slot, s string) (string, error) {
+		if at.inCommand != "" && s != stored[at.id] {
+			return s, passwordInCommand(at)
+		} else if at.inCommand != "" {
+			return s, nil
+		}
 		if old, err := x.open(at, stored[at.id]); err == nil && old == s && stored[at.id] != s {
 			return stored[at.id], nil
 		}
@@ -184,10 +189,26 @@ func seal[T any](v *T, stored map[string]string, x vault) error {
 func sealEmbedded[T any](v *T, x vault) (bool, error) {
 	before := secretsOf(v)
 	err := replaceSecrets(v, func(at slot, s string) (string, error) {
-		if !at.embedded || credential.IsSealed(s) {
+		if !at.embedded || at.inCommand != "" || credential.IsSealed(s) {
 			return s, nil
 		}
 		return x.seal(at, s)
 	})
 	return !maps.Equal(before, secretsOf(v)), err
+}
+
+// CheckCommands refuses a pointer to an object whose commands or scripts have a literal password.
+func CheckCommands(v reflect.Value) error {
+	return walkSecrets(v, func(at slot, s string) (string, error) {
+		if at.inCommand != "" {
+			return s, passwordInCommand(at)
+		}
+		return s, nil
+	}).err
+}
+
+func passwordInCommand(at slot) error {
+	variable := strings.ToUpper(strings.NewReplacer("-", "_", ".", "_").Replace(at.inCommand))
+	return futago.Errorf(futago.CodeInvalid, "%s: has a password, which everyone who reads it would see", at.field).
+		WithAction("give it as %s in env or --env, and write %s in its place", variable, `"$`+variable+`"`)
 }

@@ -23,6 +23,8 @@ type slot struct {
 	// owner is that of the enclosing [Owned] element.
 	owner    string
 	embedded bool
+	// inCommand is the name of a password in a command or script. It is masked, but cannot be sealed.
+	inCommand string
 	// origin is that of the request that an embedded credential belongs to.
 	origin string
 }
@@ -56,6 +58,19 @@ type position struct {
 	name, key          string // of the enclosing JSON field and map entry
 	inList             bool   // below an element of the part that has no name
 	owner, ownerPath   string // of the enclosing [Owned] element
+}
+
+// isCommand reports whether a string there is a command, a script or a program's argument.
+func (p position) isCommand() bool {
+	isOfScript := strings.HasSuffix(p.path, "script.start") || strings.HasSuffix(p.path, "script.stop")
+	return isOfScript || slices.Contains([]string{"command", "script", "stop_command", "run"}, p.name)
+}
+
+func (p position) credentials(text string) []credential.Span {
+	if p.isCommand() {
+		return credential.InCommand(text)
+	}
+	return credential.In(p.name, p.key, text)
 }
 
 // secretID finds a field of the type Secret in another version of the object.
@@ -200,7 +215,7 @@ func (w *secretWalk) text(v reflect.Value, at position) {
 		if text != "" {
 			text = w.one(slot{field: at.path, id: at.secretID(), part: at.part, owner: at.owner}, text)
 		}
-	} else if spans := credential.In(at.name, at.key, text); spans != nil {
+	} else if spans := at.credentials(text); len(spans) > 0 {
 		var out strings.Builder
 		done := 0
 		for _, s := range spans {
@@ -208,6 +223,9 @@ func (w *secretWalk) text(v reflect.Value, at position) {
 			id := fmt.Sprintf("%q", []string{at.part, at.origin, at.name, at.key, s.Name})
 			w.counts[id]++
 			place := slot{field: at.path, id: fmt.Sprint(id, w.counts[id]), part: at.part, owner: at.owner, embedded: true, origin: at.origin}
+			if at.isCommand() {
+				place.inCommand = s.Name
+			}
 			out.WriteString(text[done:s.Start] + w.one(place, text[s.Start:s.End]))
 			done = s.End
 		}

@@ -218,7 +218,7 @@ func checkSealed(e Entry) error {
 		}
 	case *ChangeRepository:
 		for _, n := range e.Change.Nodes {
-			_, err := n.WithSecrets(func(field string, s futago.Secret) (futago.Secret, error) {
+			_, err := n.WithAccessSecrets(func(field string, s futago.Secret) (futago.Secret, error) {
 				if !s.Sealed() {
 					return s, futago.Errorf(futago.CodeInvalid, "%s of node %s is not sealed", field, n.ID)
 				}

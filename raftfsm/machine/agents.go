@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"math"
 	"time"
 
 	"github.com/futago/futago/internal/futago"
@@ -22,6 +23,9 @@ func (t *transaction) putAgent(p *command.PutAgent) (refused *futago.Error, err 
 	switch {
 	case err != nil:
 		return nil, err
+	case exists && p.Token == nil && p.Agent.Host != nil: // only entries of version 9 have a host
+		old.Host = p.Agent.Host
+		return nil, t.keepAgent(old)
 	case exists:
 		old.ExpiresAt = p.Agent.ExpiresAt
 		return nil, t.keepAgent(old)
@@ -83,6 +87,11 @@ func (m *Machine) FindAgent(matches func(*futago.Agent) bool) (a futago.Agent, f
 		return a, false
 	}
 	return list[0], true
+}
+
+// FindAgents is [Machine.FindAgent] for all that match.
+func (m *Machine) FindAgents(matches func(*futago.Agent) bool) []futago.Agent {
+	return m.agents.find(math.MaxInt, matches)
 }
 
 // Enrolled is how many agents there are.

@@ -124,8 +124,11 @@ func (c *enrolCmd) Run(e *Env) error {
 	if c.Token, err = redirected(c.Token, cfg.Managers); err != nil {
 		return err
 	}
-	enrolment := identity.Enrolment{Dir: cfg.DataDir, Token: c.Token, Name: c.Name, HostNames: agent.HostNames(cfg), Proxy: proxy}
+	enrolment := identity.Enrolment{Dir: cfg.DataDir, Token: c.Token, Name: c.Name, HostNames: agent.HostNames(cfg), Addresses: agent.Addresses(), Proxy: proxy}
 	former, _ := identity.Load(cfg.DataDir) // a damaged one is replaced
+	if former != nil {
+		enrolment.Former = former.ID()
+	}
 	if former != nil && !c.Force {
 		if same, err := former.Covers(e.Ctx, enrolment); err != nil {
 			return err

@@ -252,6 +252,23 @@
       sets: { preset, routing_key: undefined },
     }));
 
+  // withTokenChoice sends a change. If it ends the access of a user with API tokens, it asks what becomes of them.
+  // It resolves to whether the change was made.
+  async function withTokenChoice(send) {
+    try {
+      await send("");
+    } catch (e) {
+      if (e.fact?.code !== "tokens-need-choice") throw e;
+      const choice = await ui.choose(t("Revoke the API tokens that this user created?"), [e.fact.args.tokens], {
+        revoke_tokens: t("Revoke"),
+        keep_tokens: t("Keep"),
+      });
+      if (!choice) return false;
+      await send(`?${choice}=true`);
+    }
+    return true;
+  }
+
   async function edit(name) {
     const [stored, routes] = await Promise.all([name && call("GET", pathOf(name)), readRoutes()]);
     const unchanged = stored?.etag ? { "If-Match": stored.etag } : {},
@@ -272,6 +289,8 @@
         },
       });
       if (name) Object.assign(field("password"), { required: false, help: t("Leave it empty to keep the password.") });
+      if (name && !field("disabled"))
+        fields.push({ key: "disabled", type: "boolean", label: t("Disabled"), help: t("The user cannot sign in.") });
       if (name) stored.reply.role = stored.reply.role.split(",");
       // A built-in role excludes all others.
       page.root.addEventListener("input", ({ target }) => {
@@ -305,13 +324,11 @@
       const losesVariable = shared.length && variablesOf(stored.reply).some((v) => !variablesOf(value).includes(v));
       if (losesVariable && !(await ui.confirm(t("Use the same value for every node?"), shared))) return page.report();
       if (plural === "nodes") value.scopes ??= []; // otherwise they would stay
-      if (plural === "users")
-        await call(
-          name ? "PUT" : "POST",
-          name ? pathOf(name) : plural,
-          { name: name ? undefined : value.name, role: value.role.join(), password: value.password },
-          unchanged,
-        );
+      if (plural === "users" && name) {
+        const change = { role: value.role.join(), password: value.password, disabled: !!value.disabled };
+        if (!(await withTokenChoice((query) => call("PUT", pathOf(name) + query, change, unchanged)))) return page.report();
+      } else if (plural === "users")
+        await call("POST", plural, { name: value.name, role: value.role.join(), password: value.password });
       else await (name ? call("PUT", pathOf(name), value, unchanged) : page.create(plural, key, value));
       const more = value.schedule ? await nextStarts(value.name).catch((e) => e.message) : await offer?.store(value);
       await page.done(
@@ -321,7 +338,9 @@
     }
     async function remove() {
       if (plural === "nodes") return (await removeNodes([name])) ? location.assign("/nodes") : page.report();
-      await call("DELETE", `${pathOf(name)}?dry_run=true`, null, unchanged);
+      const isUser = plural === "users";
+      await call("DELETE", `${pathOf(name)}?dry_run=true${isUser ? "&keep_tokens=true" : ""}`, null, unchanged);
+      if (isUser) page.warnings.length = 0; // the next question names the tokens
       if (
         !(await ui.confirm(
           t("Remove {}?", name),
@@ -329,7 +348,7 @@
         ))
       )
         return page.report();
-      await call("DELETE", pathOf(name), null, unchanged);
+      if (!(await withTokenChoice((query) => call("DELETE", pathOf(name) + query, null, unchanged)))) return page.report();
       page.warnings.length = 0;
       await page.done(t("Removed {}.", name), data.home || list);
     }

@@ -69,15 +69,18 @@ const ui = (() => {
     ui.forgetEdits();
   }
 
-  // ask shows a heading, a list and buttons. It resolves to whether the answer was yes.
+  // ask shows a heading, a list and buttons. It resolves to the value of the pressed button, or "".
   const ask = (heading, details, ...buttons) => new Promise((resolve) => {
-    const dialog = h("dialog", { id: "confirm", ariaLabel: heading, onclose: () => { dialog.remove(); resolve(dialog.returnValue === "yes"); } },
+    const dialog = h("dialog", { id: "confirm", ariaLabel: heading, onclose: () => { dialog.remove(); resolve(dialog.returnValue); } },
       h("form", { method: "dialog", className: "stack" }, h("h2", {}, heading), details.length > 0 && h("ul", {}, ...details.map((text) => h("li", {}, text))),
         h("div", { className: "buttons" }, ...buttons)));
     document.body.appendChild(dialog).showModal();
   });
   // confirm asks a question, with a list of consequences. inform has nothing to agree to.
-  const confirm = (question, details = []) => ask(question, details, h("button", { value: "yes" }, t("Yes")), h("button", { className: "quiet", autofocus: true }, t("Cancel")));
+  const confirm = async (question, details = []) => await choose(question, details, { yes: t("Yes") }) === "yes";
+  // choose offers a button for each answer, given as its value and label, and one to cancel.
+  const choose = (question, details, answers) => ask(question, details,
+    ...Object.entries(answers).map(([value, label]) => h("button", { value }, label)), h("button", { className: "quiet", autofocus: true }, t("Cancel")));
   const inform = (heading, details) => ask(heading, details, h("button", { className: "quiet", autofocus: true }, t("Close")));
   // warnings splits the warnings of a reply, whose headers fetch has joined.
   const warnings = (header) => header.split(/, (?=this |node |monitor |and \d+ more$)/);
@@ -265,5 +268,5 @@ const ui = (() => {
   if (sessionStorage.getItem("flash")) toast(sessionStorage.getItem("flash"));
   sessionStorage.removeItem("flash");
 
-  return { h, setCookie, icon, colour, api, temporarily, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, signedOut, confirm, inform, warnings, exactQuantity, formatSecond, byteSteps };
+  return { h, setCookie, icon, colour, api, temporarily, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, signedOut, confirm, choose, inform, warnings, exactQuantity, formatSecond, byteSteps };
 })();

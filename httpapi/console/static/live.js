@@ -134,6 +134,22 @@
     part.retry = setTimeout(renew, 5000, part);
   }
 
+  // ended says that the session is over. Nothing is requested until the reader returns, perhaps from signing in elsewhere.
+  let ended = false;
+  function pauseUntilReturn() {
+    ended = true;
+    source?.close();
+    ui.signedOut();
+  }
+  function resume() {
+    if (!ended || document.hidden) return;
+    ended = false;
+    if (streaming) connect();
+    renewAll();
+  }
+  addEventListener("focus", resume);
+  document.addEventListener("visibilitychange", resume);
+
   async function renew(part) {
     const name = part.id;
     if ((document.hidden && name !== "unhandled") || part.closest("[id^=tab-][hidden]")) return; // a background tab's title still counts alerts
@@ -143,6 +159,7 @@
     }
     if (name === "events" && (paused || !$("live-mark"))) return;
     if (name === "events" && part.querySelector(":checked")) return; // the selected rows would leave the page
+    if (ended) return;
     if (busy[name]) {
       again[name] = true;
       return;
@@ -156,7 +173,7 @@
         headers: { "Futago-Part": name },
         signal: AbortSignal.timeout(10000),
       });
-      if (r.status === 401) return ui.signedOut();
+      if (r.status === 401) return pauseUntilReturn();
       if (!r.ok) {
         failed(part);
         return;
@@ -199,6 +216,7 @@
     $("gone").hidden = false;
   }
   function connect() {
+    if (ended) return;
     if (source) source.close();
     heard = heard || Date.now();
     source = new EventSource("/live");
@@ -211,7 +229,7 @@
         alive();
         renewAll(what);
       });
-    source.addEventListener("sign-in", () => ui.signedOut());
+    source.addEventListener("sign-in", pauseUntilReturn);
     source.addEventListener("bye", () => lost());
     // The stream does not say why it failed. A part's reply shows whether the sign-in has ended.
     source.onerror = () => {

@@ -23,7 +23,7 @@
           "form",
           { className: "body use", ariaLabel: token.name },
           h("b", {}, token.name),
-          h("span", { className: "sub" }, `${token.role} · ${end(token)}`),
+          h("span", { className: "sub" }, `${token.role} · ${t("created by {}", token.created_by)} · ${end(token)}`),
           h("span", { className: "buttons push" }, h("button", { className: "quiet small danger" }, t("Revoke"))),
         ),
         () => revoke(token),

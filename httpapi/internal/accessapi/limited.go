@@ -81,3 +81,9 @@ func (limited) NoteToken(context.Context, futago.Token) {}
 func (v limited) SingleSignOn() (sso.Service, error) {
 	return sso.Service{}, v.Closed("SingleSignOn")
 }
+
+func (v limited) SignOut(context.Context, access.SignOut) error { return v.Closed("SignOut") }
+
+func (v limited) IsSignedOut(context.Context, string) (bool, error) {
+	return false, v.Closed("IsSignedOut")
+}

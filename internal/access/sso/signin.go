@@ -33,8 +33,6 @@ type Browser interface {
 	Start(w http.ResponseWriter, r *http.Request, next string) (string, error)
 	// Finish handles the user's return, and sets the session cookie.
 	Finish(w http.ResponseWriter, r *http.Request) (next string, err error)
-	// End ends the request's session on both managers, if it began with single sign-on.
-	End(r *http.Request) error
 }
 
 // Attempt is one sign-in with the code flow. Only its browser knows the seed, from which the

@@ -20,6 +20,7 @@ type mark struct {
 	message   string
 	expire    time.Duration
 	ownHost   bool
+	sender    alert.Origin
 	condition alert.PartCondition
 	// counted says that the hit has not reached its rule's count.
 	counted bool
@@ -30,13 +31,16 @@ type mark struct {
 func (h *Hit) mark() mark {
 	return mark{
 		standing: standing{h.Event, h.arrivals}, origin: h.origin, priority: h.Priority, expire: h.Expire, ownHost: h.OwnHost,
-		condition: h.Condition,
-		message:   strings.Clone(h.Message[:min(len(h.Message), maxRemembered)]),
+		condition: h.Condition, sender: h.Origin,
+		message: strings.Clone(h.Message[:min(len(h.Message), maxRemembered)]),
 	}
 }
 
 func (m *mark) signal(subject alert.Subject) alert.Signal {
-	return alert.Signal{Subject: subject, Priority: m.priority, Message: m.message, Event: m.event, Expire: m.expire, OwnHost: m.ownHost, Condition: m.condition}
+	return alert.Signal{
+		Subject: subject, Priority: m.priority, Message: m.message, Event: m.event, Expire: m.expire,
+		OwnHost: m.ownHost, Condition: m.condition, Origin: m.sender,
+	}
 }
 
 // The effects of a hit that are not a priority.
@@ -56,6 +60,15 @@ func (r *Rule) ordered() bool { return r.Clear != nil || r.Threshold != nil }
 func (s *State) Apply(h Hit) (effect string) {
 	if h.muted {
 		return effectIgnored
+	}
+	if s.refusesRecovery(&h) {
+		if s.Ignore != nil && !s.recalling {
+			s.Ignore(h.Origin.Address())
+		}
+		return effectIgnored
+	}
+	if h.Origin.IsUnaccepted() && h.Priority == alert.OK {
+		h.Condition = "" // that would end the alerts of other rules
 	}
 	if !h.rule.ordered() {
 		return s.apply(h)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -36,6 +37,11 @@ type State struct {
 	// Loaded has the last fault of each open alert with a condition, as [Load] has found it.
 	Loaded []alert.Signal
 
+	// Ignore, if set, is told of each sender whose recovery is refused.
+	Ignore func(sender netip.Addr)
+
+	// raisers has [alert.Alert.RaisedBy] of the open alerts.
+	raisers map[alert.Subject]alert.Origin
 	// ownHost has the open alerts with [alert.Alert.OwnHost].
 	ownHost map[alert.Subject]bool
 	// hosts has the relayed hosts with open alerts, by rule and node.
@@ -70,7 +76,8 @@ func newState() *State {
 	return &State{
 		tallies: map[alert.Subject]*tally{}, open: map[alert.Subject]map[string]alert.Priority{},
 		last: map[alert.Subject]int{}, separate: map[alert.Subject]int{}, dirty: map[alert.Subject]bool{},
-		skips: map[string]skips{}, ownHost: map[alert.Subject]bool{}, hosts: map[alert.Subject]map[string]bool{},
+		raisers: map[alert.Subject]alert.Origin{},
+		skips:   map[string]skips{}, ownHost: map[alert.Subject]bool{}, hosts: map[alert.Subject]map[string]bool{},
 		contests: map[alert.Subject]*contest{}, joined: map[alert.Subject][]alert.Subject{}, refusals: map[futago.FacilityID]*refusal{},
 	}
 }
@@ -85,11 +92,12 @@ func Load(ctx context.Context, r record.Reader) (*State, error) {
 	err := alert.EachOpen(ctx, r, alert.FromRule, nil, func(a *alert.Alert) {
 		s.setPriority(a.Subject, a.Priority)
 		s.noteOwnHost(a.Subject, a.OwnHost)
+		s.raisers[a.Subject] = a.RaisedBy
 		if a.Condition != "" && !a.Quiet() {
 			s.Loaded = append(s.Loaded, alert.Signal{Subject: a.Subject, Priority: a.Priority, Condition: a.Condition, Onset: a.EventAt})
 		}
 		c := s.course(a.Subject)
-		c.effective = mark{standing: standing{event: a.Event}, priority: a.Priority, ownHost: a.OwnHost, unread: true}
+		c.effective = mark{standing: standing{event: a.Event}, priority: a.Priority, ownHost: a.OwnHost, sender: a.Origin, unread: true}
 		c.effective.message = a.Message[:min(len(a.Message), maxRemembered)]
 		c.newest = []mark{c.effective}
 	})
@@ -151,6 +159,9 @@ func (s *State) discard() {
 }
 
 func (s *State) setPriority(subject alert.Subject, p alert.Priority) (changed bool) {
+	if p.Closes() {
+		delete(s.raisers, subject)
+	}
 	key := subject.Key
 	subject.Key = ""
 	old := cmp.Or(s.open[subject][key], alert.OK)
@@ -181,7 +192,9 @@ func (s *State) emit(sig alert.Signal) {
 	if s.recalling {
 		return
 	}
+	opens := !s.isOpen(sig.Subject)
 	changed := sig.Priority != alert.Info && s.setPriority(sig.Subject, sig.Priority)
+	s.noteRaiser(&sig, opens)
 	if changed {
 		s.noteOwnHost(sig.Subject, sig.OwnHost && !sig.Priority.Closes())
 	}

@@ -70,6 +70,9 @@ func Repairs(n alert.Notice) bool {
 
 // Starts reports whether a notice starts a job.
 func (j *Job) Starts(n alert.Notice) bool {
+	if n.Origin.IsUnaccepted() {
+		return false
+	}
 	if n.Priority.Closes() {
 		return n.Priority == alert.OK && j.OnRecovery
 	}

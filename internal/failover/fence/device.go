@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/text/credential"
 )
 
 const (
@@ -110,7 +109,7 @@ func (d *Device) validateParams() error {
 			return err
 		}
 		_, twice := d.Secrets[key]
-		if twice || key == "hexadecimal_kg" || key == "community" || credential.Named(key) && !strings.HasSuffix(key, "_script") {
+		if twice || key == "hexadecimal_kg" || key == "community" || futago.IsCredentialName(key) && !strings.HasSuffix(key, "_script") {
 			return fmt.Errorf("params.%s: is a credential, and belongs only in secrets", key)
 		}
 	}

@@ -25,6 +25,9 @@ const (
 // keepsValuesWhole reports whether a value that a job finds is either whole or not used.
 func (s *session) keepsValuesWhole() bool { return s.ClusterVersion >= clusterversion.V8 }
 
+// sealsHolders reports whether the leader seals a found value that contains a secret.
+func (s *session) sealsHolders() bool { return s.ClusterVersion >= clusterversion.V9 }
+
 // addSearch asks the agent for the values of a job's variables.
 func (s *session) addSearch(job futago.JobID, o *futago.RunOrder) {
 	patterns := s.patterns(job)
@@ -113,6 +116,8 @@ func (s *session) valueIn(v *futago.JobVariable, res *futago.RunResult) (value, 
 		return "", tooLong, false
 	case v.Type == futago.JobTypeSecret: // the leader has sealed what the agent found
 		return value, "", ok && res.Captured != nil && futago.Secret(value).Sealed()
+	case s.sealsHolders() && res.Captured != nil && futago.Secret(value).Sealed():
+		return value, "", ok
 	case cut:
 		return "", mayBeCut, false
 	case len(bytetext.Decode(value)) > found.MaxValue:

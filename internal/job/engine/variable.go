@@ -144,6 +144,9 @@ func ofNode(n *futago.Node, name string) (string, bool) {
 		return n.Addresses[0].String(), true
 	}
 	value, ok := n.Variables[name]
+	if secret := futago.Secret(value); secret.Sealed() && n.IsSecret(name) {
+		return SealedText(secret), true
+	}
 	return value, ok
 }
 
@@ -179,7 +182,7 @@ func (s *session) variable(name string, node *futago.Node) (string, error) {
 		return "", err
 	case !ok:
 		return "", noValue(name)
-	case secret.Sealed() && v.Type == futago.JobTypeSecret:
+	case secret.Sealed() && (v.Type == futago.JobTypeSecret || v.Job != "" && s.sealsHolders()):
 		return SealedText(secret), nil
 	}
 	return value, nil

@@ -6,7 +6,6 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/found"
-	"github.com/futago/futago/internal/text/credential"
 	"github.com/futago/futago/internal/text/shorten"
 )
 
@@ -86,7 +85,7 @@ func (r *Record) noteFound(a *attempt) {
 // shownValue returns a found value as messages and lists have it.
 func shownValue(name, value string) string {
 	switch {
-	case credential.Named(name):
+	case futago.IsCredentialName(name), futago.Secret(value).Sealed():
 		return futago.Masked
 	case len(value) > found.ShortValue:
 		return shorten.To(value, found.ShortValue) + "…"

@@ -226,9 +226,6 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 		if err := e.warnOfSharedPasswords(ctx, &p); err != nil {
 			return err
 		}
-		if err := e.warnOfSharedAgents(ctx, &p); err != nil {
-			return err
-		}
 		if err := e.planBeside(ctx, &p, before.beside); err != nil {
 			return err
 		}

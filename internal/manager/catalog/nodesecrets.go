@@ -19,7 +19,7 @@ func checkNodeTargets(x *node.Index, nodes []futago.Node) error {
 		if !exists {
 			continue
 		}
-		if _, err := n.WithSecrets(func(field string, s futago.Secret) (futago.Secret, error) {
+		if _, err := n.WithAccessSecrets(func(field string, s futago.Secret) (futago.Secret, error) {
 			if changed := changedTarget(&old, n, field); s.Sealed() && changed != "" {
 				return s, resource.Retargeted(field, changed)
 			}

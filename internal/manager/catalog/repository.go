@@ -47,7 +47,7 @@ func (e Editor) planSite(ctx context.Context, x *node.Index, draft *node.Edit, w
 			return p, differences, err
 		}
 	}
-	if err := e.seal(c.Nodes); err != nil {
+	if err := cmp.Or(e.seal(c.Nodes), e.sealVariables(ctx, c.Nodes)); err != nil {
 		return p, differences, err
 	}
 	o, err := e.planObjects(ctx, x, c, differences, writes)
@@ -135,7 +135,7 @@ func removed(x *node.Index, c futago.RepositoryChange, differences []node.Differ
 // seal encrypts the secrets that are in plain text.
 func (e Editor) seal(nodes []futago.Node) (err error) {
 	for i := 0; err == nil && i < len(nodes); i++ {
-		nodes[i], err = nodes[i].WithSecrets(func(_ string, v futago.Secret) (futago.Secret, error) {
+		nodes[i], err = nodes[i].WithAccessSecrets(func(_ string, v futago.Secret) (futago.Secret, error) {
 			if v.Sealed() {
 				return v, nil
 			}

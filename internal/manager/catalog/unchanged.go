@@ -8,11 +8,13 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/text/lazy"
 )
 
@@ -66,6 +68,7 @@ func (e Editor) digest(s futago.Secret) (_ futago.Secret, err error) {
 	plain := s.Reveal()
 	if s.Sealed() {
 		plain, err = e.Keys.Open(s)
+		plain = strings.TrimPrefix(plain, kinds.JobSecretPrefix) // of a variable
 	}
 	return futago.Secret(fmt.Sprintf("%s%x", futago.SealedPrefix, sha256.Sum256([]byte(plain)))), err
 }

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"regexp"
 	"slices"
@@ -53,6 +54,9 @@ func FindUnreadable(ctx context.Context, r *task.Replica, keys resource.Keys) (l
 		case kinds.Nodes:
 			for _, n := range r.Machine.Index().Members(futago.ScopeAll) {
 				if _, err := n.WithSecrets(func(_ string, s futago.Secret) (futago.Secret, error) {
+					if !s.Sealed() { // a variable, before the upgrade has sealed it
+						return s, nil
+					}
 					_, err := keys.Open(s)
 					return s, err
 				}); err != nil {
@@ -77,15 +81,22 @@ func FindUnreadable(ctx context.Context, r *task.Replica, keys resource.Keys) (l
 	return list, nil
 }
 
-// Secrets reports the objects whose secrets cannot be opened. It scans the configuration only
+// Secrets reports the objects whose secrets cannot be opened, or stand in commands. It scans the configuration only
 // after a change. The zero value is ready.
-type Secrets struct{ scan cachedScan[[]Unreadable] }
+type Secrets struct {
+	scan       cachedScan[[]Unreadable]
+	inCommands cachedScan[[]string]
+}
 
 // Report adds them to a status.
 func (s *Secrets) Report(ctx context.Context, r *task.Replica, keys resource.Keys, st *futago.ClusterStatus) {
 	list, err := s.scan.get(ctx, r, func(ctx context.Context, r *task.Replica) ([]Unreadable, error) { return FindUnreadable(ctx, r, keys) })
-	if err != nil {
+	exposed, errExposed := s.inCommands.get(ctx, r, findCommandPasswords)
+	if err = cmp.Or(err, errExposed); err != nil {
 		clusterfact.AdviseText(st, "secrets cannot be checked: "+err.Error())
+	}
+	if len(exposed) > 0 {
+		clusterfact.Advise(st, clusterfact.PasswordsInCommands.New(strings.Join(exposed, ", ")))
 	}
 	for _, u := range list {
 		clusterfact.Add(st, u.finding())

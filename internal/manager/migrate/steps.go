@@ -2,6 +2,7 @@ package migrate
 
 import (
 	"github.com/futago/futago/internal/alert/server/alerting"
+	"github.com/futago/futago/internal/alert/server/rules"
 	"github.com/futago/futago/internal/job/server/jobalerts"
 	"github.com/futago/futago/internal/job/server/scheduler"
 	"github.com/futago/futago/internal/job/server/triggerrunner"
@@ -29,4 +30,7 @@ var Steps = []task.Migration{
 	// Cluster version 9.
 	scheduler.KeepCourse,
 	alerting.ResendAbandoned,
+	catalog.SealUnitVariables,
+	catalog.SealNodeVariables,
+	rules.AcceptRelays,
 }

@@ -82,3 +82,20 @@ func (s Accounts) LastRole(ctx context.Context, d *access.Directory, user string
 func (s Accounts) NoteToken(ctx context.Context, t futago.Token) {
 	s.note(ctx, access.TokenSequence, func(r record.Reader, b *record.Batch) error { return access.NoteToken(ctx, r, b, t, s.Env.Now()) })
 }
+
+func (s Accounts) SignOut(ctx context.Context, out access.SignOut) error {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return err
+	}
+	user := service.Actor{Name: out.User, Proposal: task.NewID(), Local: true}
+	return s.WriteRecords(ctx, user, access.SignOutSequence, func(b *record.Batch) error { return out.Put(ctx, replica.Records(), b, s.Env.Now()) })
+}
+
+func (s Accounts) IsSignedOut(ctx context.Context, session string) (bool, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return false, err
+	}
+	return access.IsSignedOut(ctx, replica.Records(), session)
+}

@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/alert/server/rules"
 	"github.com/futago/futago/internal/cluster/server/clusteralerts"
 	"github.com/futago/futago/internal/cluster/server/outages"
+	"github.com/futago/futago/internal/event/origin"
 	"github.com/futago/futago/internal/failover/server/balancer"
 	"github.com/futago/futago/internal/failover/server/coordinator"
 	"github.com/futago/futago/internal/failover/server/guests"
@@ -105,6 +106,7 @@ type Term struct {
 	stopWatching context.CancelFunc
 	host         Host
 	forwarding   forwarding.Gate
+	ignored      *origin.Ignored
 }
 
 // New creates the tasks of a term that lasts until ctx is done. It does not block.
@@ -120,6 +122,8 @@ func New(ctx context.Context, h Host) *Term {
 	h.Monitors.Senders = t.Senders
 	t.Triggers = triggerrunner.New(h.Env, h.Scheduler, h.Agents.News)
 	t.Triggers.Alerts = t.Alerts
+	t.ignored = origin.NewIgnored()
+	t.Triggers.Ignored, t.Alerts.Ignored = t.ignored, t.ignored
 	t.Guests = guests.New(watching, h.Env, t.Alerts)
 	t.Samples = history.NewRecorder(ctx, h.Env, t.Alerts, history.Counter(h.Metrics))
 
@@ -243,7 +247,8 @@ func (t *Term) tasks() []func(context.Context) {
 		t.Remote.Run,
 		timeouts.Runner{Env: env}.Run,
 		t.Alerts.Run,
-		rules.Runner{Env: env, Sink: t.Alerts, Ended: t.Alerts.TakeEndedRules, Polls: t.Monitors}.Run,
+		rules.Runner{Env: env, Sink: t.Alerts, Ended: t.Alerts.TakeEndedRules, Polls: t.Monitors, Ignored: t.ignored}.Run,
+		rules.IgnoredSenders{Env: env, Sink: t.Alerts, Ignored: t.ignored}.Run,
 		coordinator.Alerts{Env: env, Sink: t.Alerts, Coordinator: t.Groups, Outages: t.Outages}.Run,
 		h.ResealStarts,
 		catalog.SecretKeeper{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Run,

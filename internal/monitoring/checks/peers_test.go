@@ -133,6 +133,20 @@ func TestPostgreSQL(t *testing.T) {
 	checkTemplate(t, "postgresql", "plain", p.Port, `^ok`, `^unknown`, `^ok`, `ok`, `^ok`, `^ok`)
 }
 
+func TestPostgreSQL_PrefersTLS(t *testing.T) {
+	p := monitoringtest.NewPeer(t)
+	t.Parallel()
+	p.Run("echo secret >password && initdb -N -U postgres --pwfile password --auth-local trust --auth-host password data")
+	p.Run("openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=other -keyout data/server.key -out data/server.crt")
+	p.Run(`sed -i '1i hostssl all clear 127.0.0.1/32 reject' data/pg_hba.conf`)
+	p.Serve("ready to accept", "postgres -D data -h 127.0.0.1 -k $PWD -c ssl=on -c logging_collector=off")
+	p.Run(`psql -c "CREATE USER clear PASSWORD 'secret'"`)
+	const check = `sql: {driver: postgres, database: postgres, user: %s, password: %s, port: %d, query: "SELECT ssl::int AS tls FROM pg_stat_ssl WHERE pid = pg_backend_pid()"}`
+	expect(t, `^ok.* tls=1`, check, "postgres", "secret", p.Port)
+	expect(t, `^ok.* tls=0`, check, "clear", "secret", p.Port)
+	expect(t, `password authentication failed`, check, "postgres", "wrong", p.Port)
+}
+
 func TestMariaDB(t *testing.T) {
 	p := monitoringtest.NewPeer(t)
 	t.Parallel()

@@ -51,7 +51,7 @@ var Classes = []Declaration{
 	{Guarded, "The steps of triggers and of the outbox write them.", []string{"restored schedule", "unannounced restore"}},
 
 	{Undone, "Credentials stay valid, so a revocation has to be repeated.", []string{
-		"user", "token", "agent", "agent token", "enrolment token", "sso session", "directory member", "replaced token", "role",
+		"user", "token", "agent", "agent token", "enrolment token", "sso session", "sign-out", "directory member", "replaced token", "role",
 	}},
 	{Undone, "Configuration.", []string{
 		"settings", "node", "scope", "node or scope", "calendar", "tzdata", "site", "credential", "directory", "oidc provider", "certificate", "endpoint",

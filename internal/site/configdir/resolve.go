@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/secretvar"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/text/secretref"
@@ -220,7 +221,7 @@ func (r *Resolver) fetchUnit(ctx context.Context, id futago.JobID) error {
 
 func (r *Resolver) learnUnit(u *futago.JobUnit) {
 	var names []string
-	for _, v := range u.Variables {
+	for _, v := range secretvar.Declared(*u).Variables {
 		if v.Type == futago.JobTypeSecret {
 			names = append(names, v.Name)
 		}

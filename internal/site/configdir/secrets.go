@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago/internal/event/community"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/secretvar"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -37,6 +38,10 @@ func replaceSecrets(v reflect.Value, isSecret func(*futago.JobStart, string) boo
 			if *x != "" {
 				*x = futago.Secret(replace(x.Reveal()))
 			}
+		case *futago.JobUnit:
+			*x = secretvar.Declared(*x)
+		case *futago.Node:
+			*x, _ = x.WithSecretVariables(func(_ string, s futago.Secret) (futago.Secret, error) { return futago.Secret(replace(s.Reveal())), nil }) // it never fails
 		case *futago.IntakeSettings:
 			communities := make([]string, len(x.Communities))
 			for i, c := range x.Communities {

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/secretvar"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 )
@@ -86,6 +87,8 @@ func (s section) canonical(doc json.RawMessage) (o object, err error) {
 // fillDefaults adds what the manager adds, so that a file without it compares equal.
 func fillDefaults(v reflect.Value) {
 	switch v := v.Addr().Interface().(type) {
+	case *futago.JobUnit:
+		*v = secretvar.Declared(*v)
 	case *futago.Registration:
 		v.Rules = append([]futago.RegistrationRule{}, v.Rules...)
 	case *futago.IntakeSettings:

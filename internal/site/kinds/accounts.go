@@ -17,11 +17,11 @@ var Users = resource.Declare(resource.Declaration[futago.User]{
 	Info:       resource.Info{Name: "user", Plural: "users", Class: string(classUser), Write: futago.RoleAdmin, Limit: resource.Unlimited, OwnRoutes: true},
 	References: func(u *futago.User) []resource.Ref { return access.RoleRefs("role", u.Role) },
 	Check: func(ctx context.Context, r record.Reader, old, next *futago.User) error {
-		if old == nil || old.Role != futago.RoleAdmin || next != nil && next.Role == futago.RoleAdmin {
+		if old == nil || !old.Administers() || next != nil && next.Administers() {
 			return nil
 		}
 		all, err := classUser.Scan(ctx, r, record.Range{})
-		if err != nil || slices.ContainsFunc(all, func(u futago.User) bool { return u.Name != old.Name && u.Role == futago.RoleAdmin }) {
+		if err != nil || slices.ContainsFunc(all, func(u futago.User) bool { return u.Name != old.Name && u.Administers() }) {
 			return err
 		}
 		return futago.Errorf(futago.CodeConflict, "user %q is the last admin", old.Name).WithAction("give another user the role admin first")

@@ -417,6 +417,9 @@ type Accounts interface {
 	// NoteToken records that a request had a token with an end date.
 	NoteToken(ctx context.Context, t futago.Token)
 	SingleSignOn() (sso.Service, error)
+	// SignOut ends a password's session on both managers, and IsSignedOut finds that by the session's signature.
+	SignOut(ctx context.Context, s access.SignOut) error
+	IsSignedOut(ctx context.Context, session string) (bool, error)
 }
 
 // Events serves events and the settings of their intake.

@@ -14,7 +14,7 @@ import (
 
 // MinLength is the shortest value that is masked in output, unless a job declares it secret.
 // It keeps settings such as LANG=C from garbling a message.
-const MinLength = 4
+const MinLength = futago.MinSecretValue
 
 // Span is the place of a credential in a string.
 type Span struct {
@@ -77,7 +77,7 @@ func In(field, key, text string) []Span {
 		return whole
 	case field == "headers" && strings.EqualFold(key, "Cookie"):
 		return pairs(cookiePair, text, anyName)
-	case field == "env" && (Named(key) || isWebhook(key, text)) && literal(text) && len(text) >= MinLength:
+	case field == "env" && (futago.IsCredentialName(key) || isWebhook(key, text)) && literal(text) && len(text) >= MinLength:
 		return whole
 	case field == "headers" && strings.Contains(text, "://"):
 		return inURL(text)
@@ -86,7 +86,7 @@ func In(field, key, text string) []Span {
 	case field == "body":
 		return inBodyText(text)
 	case field == "options":
-		return pairs(optionPair, text, func(name string) bool { return Named(name) || name == "pass" })
+		return pairs(optionPair, text, func(name string) bool { return futago.IsCredentialName(name) || name == "pass" })
 	}
 	return nil
 }
@@ -229,4 +229,11 @@ func Parts(secret string) (list []string) {
 		}
 	}
 	return slices.DeleteFunc(list, func(s string) bool { return len(s) < MinLength })
+}
+
+// secretCookie tells a cookie such as PHPSESSID, or a long token of any name, from a setting such as theme=dark or SID=ORCL.
+func secretCookie(name, value string) bool {
+	lower := strings.ToLower(name)
+	session := strings.Contains(lower, "sess") || strings.HasSuffix(lower, "sid")
+	return inRequest(name) || session && len(value) >= 8 || len(value) >= 20 && !strings.Contains(value, " ")
 }

@@ -78,12 +78,13 @@ type userSetCmd struct {
 	cli.DryRunFlag
 	Name string `arg:"" help:"Name of the user."`
 	Role string `required:"" help:"admin, operator, viewer, or custom roles separated by commas."`
+	tokenChoice
 }
 
 // Run changes the user's role.
 func (c *userSetCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(cl *client.Client, out *httpapi.UserView) error {
-		return cl.Do(e.Ctx, http.MethodPut, "/api/v1/users/"+url.PathEscape(c.Name)+c.Request(e), cli.NewKey(), UserRequest{Role: c.Role}, out)
+		return cl.Do(e.Ctx, http.MethodPut, withQuery("/api/v1/users/"+url.PathEscape(c.Name)+c.Request(e), c.query()), cli.NewKey(), UserRequest{Role: c.Role}, out)
 	}, func(t *aligned.Writer, _ httpapi.UserView) {
 		has := " has"
 		if c.DryRun {

@@ -5,11 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
-	"strings"
 	"time"
-
-	"golang.org/x/term"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/httpapi"
@@ -25,6 +21,8 @@ type UserCmd struct {
 	Set      userSetCmd      `cmd:"" help:"Change a user's role."`
 	Add      userAddCmd      `cmd:"" help:"Add a user; the password is asked for, or read from standard input."`
 	Password userPasswordCmd `cmd:"" help:"Set a user's password."`
+	Disable  userDisableCmd  `cmd:"" help:"Keep a user from signing in."`
+	Enable   userEnableCmd   `cmd:"" help:"Let a disabled user sign in again."`
 	Remove   userRemoveCmd   `cmd:"" help:"Remove a user."`
 }
 
@@ -35,9 +33,13 @@ func (*userListCmd) Run(e *cli.Env) error {
 	return cli.Call(e, func(c *client.Client, out *[]httpapi.UserView) error {
 		return c.Get(e.Ctx, "/api/v1/users", nil, out)
 	}, func(t *aligned.Writer, us []httpapi.UserView) {
-		cli.Row(t, "NAME", "ROLE", cli.Zoned("CREATED"))
+		cli.Row(t, "NAME", "ROLE", cli.Zoned("CREATED"), "STATE")
 		for _, u := range us {
-			cli.Row(t, u.Name, u.Role, u.CreatedAt.Local().Format(time.DateTime))
+			state := "enabled"
+			if u.Disabled {
+				state = "disabled"
+			}
+			cli.Row(t, u.Name, u.Role, u.CreatedAt.Local().Format(time.DateTime), state)
 		}
 	})
 }
@@ -89,43 +91,32 @@ func (c *userPasswordCmd) Run(e *cli.Env) error {
 	})
 }
 
-type userRemoveCmd struct {
-	cli.DryRunFlag
-	Name         string `arg:"" help:"Name of the user."`
-	RevokeTokens bool   `help:"Also remove the API tokens that the user created. Otherwise they are listed, and a terminal asks."`
+// tokenChoice says what becomes of the API tokens of a user who loses access.
+type tokenChoice struct {
+	RevokeTokens bool `xor:"tokens" help:"Also remove the API tokens that the user created."`
+	KeepTokens   bool `xor:"tokens" help:"Keep them. A user with tokens loses access only with one of these flags."`
 }
 
-// Run removes the user.
-func (c *userRemoveCmd) Run(e *cli.Env) error {
-	if !c.RevokeTokens && !c.DryRun && term.IsTerminal(int(os.Stdin.Fd())) {
-		names, err := tokensOf(e, c.Name)
-		if err != nil {
-			return err
-		}
-		c.RevokeTokens = names != nil && cli.Agrees(e, c.Name+" created the API tokens "+cli.Printable(strings.Join(names, ", "))+". Revoke them?")
-	}
+func (c tokenChoice) query() url.Values {
 	q := url.Values{}
 	if c.RevokeTokens {
 		q.Set("revoke_tokens", "true")
 	}
-	return cli.RemoveFlags{DryRun: c.DryRun}.RemoveWith(e, "/api/v1/users/"+url.PathEscape(c.Name), q, "User "+c.Name, "removed")
+	if c.KeepTokens {
+		q.Set("keep_tokens", "true")
+	}
+	return q
 }
 
-// tokensOf returns the names of the API tokens that a user created.
-func tokensOf(e *cli.Env, user string) (names []string, _ error) {
-	cl, err := e.Client()
-	if err != nil {
-		return nil, err
-	}
-	defer cl.Close()
-	var all []httpapi.TokenView
-	err = cl.Get(e.Ctx, "/api/v1/tokens", nil, &all)
-	for _, t := range all {
-		if t.CreatedBy == user {
-			names = append(names, t.Name)
-		}
-	}
-	return names, err
+type userRemoveCmd struct {
+	cli.DryRunFlag
+	Name string `arg:"" help:"Name of the user."`
+	tokenChoice
+}
+
+// Run removes the user.
+func (c *userRemoveCmd) Run(e *cli.Env) error {
+	return cli.RemoveFlags{DryRun: c.DryRun}.RemoveWith(e, "/api/v1/users/"+url.PathEscape(c.Name), c.query(), "User "+c.Name, "removed")
 }
 
 type TokenCmd struct {
@@ -225,6 +216,7 @@ type tokenAgentCmd struct {
 	Agents   int                 `help:"Number of agents that may enrol with it." default:"1"`
 	Valid    time.Duration       `name:"expires" field:"valid" help:"Validity period of the token." default:"1h"`
 	Facility []futago.FacilityID `aliases:"on" help:"Restrict the agents to these nodes. Also --on." placeholder:"ID"`
+	Replace  bool                `help:"Let a reinstalled host replace the agent that has its name and addresses."`
 	Install  string              `help:"Print a command for sh or powershell that installs and enrols the agent." enum:"sh,powershell," default:"" placeholder:"SHELL"`
 }
 
@@ -239,7 +231,7 @@ func (c *tokenAgentCmd) Run(e *cli.Env) error {
 	if c.Agents == 0 {
 		fmt.Fprintln(e.Err, "Warning: --agents 0 means the default: the token is for one agent.")
 	}
-	in := httpapi.NewAgentToken{Agents: c.Agents, Facilities: c.Facility, Valid: futago.Duration(c.Valid)}
+	in := httpapi.NewAgentToken{Agents: c.Agents, Facilities: c.Facility, Replace: c.Replace, Valid: futago.Duration(c.Valid)}
 	return cli.Call(e, func(cl *client.Client, out *httpapi.JoinToken) error {
 		err := cl.Do(e.Ctx, http.MethodPost, agentfleet.TokensPath, cli.NewKey(), in, out)
 		if err == nil && c.Install != "" && out.InstallSh == "" {

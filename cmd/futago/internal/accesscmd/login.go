@@ -2,6 +2,7 @@ package accesscmd
 
 import (
 	"cmp"
+	"context"
 	"crypto/x509"
 	"encoding/json"
 	"encoding/pem"
@@ -9,12 +10,15 @@ import (
 	"fmt"
 	"io/fs"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/cmd/futago/internal/hostconfig"
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/cluster/enrol"
 	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/futago"
@@ -124,11 +128,35 @@ func (c *LoginCmd) trust(e *cli.Env, addresses []string) (string, error) {
 
 type LogoutCmd struct{}
 
-// Run deletes the file.
+// logoutTimeout bounds the wait for managers that cannot be reached.
+const logoutTimeout = 15 * time.Second
+
+// endLogin has the managers refuse a login's token.
+func endLogin(ctx context.Context, l *cli.SavedLogin) error {
+	cl, err := client.New(client.Config{Addresses: l.API, CA: []byte(l.CA), Token: l.Token})
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	ctx, cancel := context.WithTimeout(ctx, logoutTimeout)
+	defer cancel()
+	err = cl.Do(ctx, http.MethodDelete, "/api/v1/logins", "", nil, nil)
+	if futago.CodeOf(err) == futago.CodeUnauthorized { // it has ended before
+		return nil
+	}
+	return err
+}
+
+// Run ends the login, and deletes the file also if that fails.
 func (*LogoutCmd) Run(e *cli.Env) error {
 	path, err := cli.LoginFile()
 	if err != nil {
 		return err
+	}
+	if l := cli.ReadLogin(e); l.Token != "" {
+		if err := endLogin(e.Ctx, &l); err != nil {
+			fmt.Fprintf(e.Err, "Warning: a copy of the login stays valid until %s: %v\n", l.ExpiresAt.Local().Format(time.DateTime), err)
+		}
 	}
 	outcome := "Deleted the saved login."
 	if err := os.Remove(path); errors.Is(err, fs.ErrNotExist) {

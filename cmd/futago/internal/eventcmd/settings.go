@@ -17,8 +17,9 @@ import (
 const settingsPath = "/api/v1/settings/intake"
 
 type SettingsCmd struct {
-	Show settingsShowCmd  `cmd:"" default:"1" help:"Show the settings of trap intake."`
-	Set  settingsApplyCmd `cmd:"" help:"Replace the settings with a JSON or YAML document (a file, or - for standard input)."`
+	Show   settingsShowCmd   `cmd:"" default:"1" help:"Show the settings of trap intake."`
+	Accept settingsAcceptCmd `cmd:"" help:"Let the events of a relay or a NAT address start jobs and end alerts."`
+	Set    settingsApplyCmd  `cmd:"" help:"Replace the settings with a JSON or YAML document (a file, or - for standard input)."`
 }
 
 type settingsShowCmd struct{}
@@ -48,6 +49,9 @@ func (*settingsShowCmd) Run(e *cli.Env) error {
 		cli.Row(t, "Communities", s.Communities)
 		for _, u := range s.SNMPUsers {
 			cli.Row(t, "SNMP user", u.Name, u.Auth, u.Priv)
+		}
+		for _, p := range s.AcceptedSenders {
+			cli.Row(t, "Accepted sender", p)
 		}
 		cli.Row(t, "Custom trap tokens", len(s.CustomTrapTokens))
 		cli.Row(t, "Time zone", s.TimeZone)

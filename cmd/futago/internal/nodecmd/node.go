@@ -126,6 +126,7 @@ type nodeSetCmd struct {
 	JobPriority *int               `help:"Priority among a job's nodes, highest first."`
 	JobSlots    *int               `help:"Number of concurrent jobs; 0 is unlimited."`
 	Var         map[string]string  `help:"Variables; one with no value is removed." placeholder:"NAME=VALUE"`
+	PlainVar    []string           `help:"Variables that are no secrets, although their names are those of credentials." placeholder:"NAME"`
 	Notes       *string            `help:"Notes."`
 }
 
@@ -175,6 +176,7 @@ func (c *nodeSetCmd) fields() (mergepatch.Object, error) {
 	cli.PutList(fields, "host_names", c.Host)
 	cli.PutList(fields, "addresses", c.Address)
 	cli.PutList(fields, "scopes", c.Scope)
+	cli.PutList(fields, "plain_variables", c.PlainVar)
 	cli.RemoveEmpty(fields, "via")
 	if c.Platform != "" {
 		fields["platform"] = c.Platform

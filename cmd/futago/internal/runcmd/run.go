@@ -81,10 +81,9 @@ func (c *RunCmd) Run(e *cli.Env) (err error) {
 		User: c.User, Login: c.Login, Directory: c.In, Env: c.Env, StartWithin: futago.Duration(c.Within), Timeout: futago.Duration(c.Timeout),
 	}
 	if c.Stdin {
-		if n.Script, err = withInput(n.Command); err != nil {
+		if n.Stdin, err = readInput(); err != nil {
 			return err
 		}
-		n.Command = "/bin/sh"
 	}
 	if c.Script != "" {
 		b, err := cli.ReadLimited(c.Script)

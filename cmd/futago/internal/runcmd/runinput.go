@@ -1,32 +1,27 @@
 package runcmd
 
 import (
-	"encoding/base64"
-	"fmt"
 	"io"
 	"os"
 	"slices"
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/run/runshell"
 	"github.com/futago/futago/internal/text/unixscript"
 )
 
-// maxInput is what --stdin sends, in bytes. Encoded, it fits in a script.
-const maxInput = 128 << 10
-
-// withInput returns a script that runs a command with the caller's standard input.
-func withInput(command string) (string, error) {
-	input, err := io.ReadAll(io.LimitReader(os.Stdin, maxInput+1))
+// readInput returns the caller's standard input.
+func readInput() ([]byte, error) {
+	input, err := io.ReadAll(io.LimitReader(os.Stdin, limits.CommandInput+1))
 	if err != nil {
-		return "", futago.Errorf(futago.CodeInvalid, "standard input cannot be read").Wrap(err)
+		return nil, futago.Errorf(futago.CodeInvalid, "standard input cannot be read").Wrap(err)
 	}
-	if len(input) > maxInput {
-		return "", futago.Errorf(futago.CodeInvalid, "standard input exceeds the limit of %d KiB", maxInput>>10).WithAction("copy larger files with a transfer job")
+	if len(input) > limits.CommandInput {
+		return nil, futago.Errorf(futago.CodeInvalid, "standard input exceeds the limit of %d KiB", limits.CommandInput>>10).WithAction("copy larger files with a transfer job")
 	}
-	return fmt.Sprintf("command -v base64 >/dev/null || { echo 'futago: --stdin needs base64 on this node' >&2; exit 127; }\n"+
-		"base64 -d <<'END-OF-INPUT' | /bin/sh -c %s\n%s\nEND-OF-INPUT\n", unixscript.Quote(command), base64.StdEncoding.EncodeToString(input)), nil
+	return input, nil
 }
 
 // checkInput refuses what would not reach the command as it was typed.

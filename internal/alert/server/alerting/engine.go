@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	eventorigin "github.com/futago/futago/internal/event/origin"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/recovery/server/takeover"
@@ -33,6 +34,8 @@ type Engine struct {
 	results chan alert.Attempt
 	wake    chan struct{}
 	ended   endedRules
+	// Ignored, if set before Run, is told of the senders whose alerts start no job.
+	Ignored *eventorigin.Ignored
 	// Senders is [alert.State.Senders]. It is set before Run.
 	Senders func(name string) peer.Standing
 	// Open and Queued count open alerts and queued messages.
@@ -252,6 +255,11 @@ func (e *Engine) attempt(ctx context.Context, replica *task.Replica, cfg *config
 		return alert.Attempt{Channel: d.Channel}
 	}
 	if cfg.Traits[d.Channel].Job {
+		for _, n := range d.Alerts {
+			if n.Origin.IsUnaccepted() {
+				e.Ignored.Note(n.Origin.Address())
+			}
+		}
 		if err := takeover.MarkRepeats(ctx, replica, d.Alerts, e.now()); err != nil {
 			return alert.Attempt{Channel: d.Channel, Number: d.Number, Routine: d.Number == 0, Error: err.Error()}
 		}

@@ -128,6 +128,7 @@ func peerSamples() []builtInSample {
 		{"discovery-failed", "office", alert.Warning, fact.Sentence("scan 12 is incomplete: no agent is connected"), alertfact.ScanComplete.New()},
 		{"discovery-found", "office", alert.Info, fact.Sentence("new hosts: 192.0.2.40; see futago discover show office"), nil},
 		{"oidc-failing", "", alert.Warning, alertfact.ProviderUnavailable.New(fact.Output("connection refused")), alertfact.ProviderWorks.New()},
+		{"sender-ignored", "", alert.Warning, alertfact.SendersIgnored.New("198.51.100.7", "198.51.100.7/32"), alertfact.SendersAccepted.New()},
 		{"sender-silent", "prometheus", alert.Critical, alertfact.SenderSilent.New("prometheus"), alertfact.SenderWorks.New()},
 	}
 }

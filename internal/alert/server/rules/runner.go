@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/event/origin"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/task"
@@ -31,6 +32,8 @@ type Runner struct {
 	Sink alert.Sink
 	// Ended returns the subjects whose alerts have ended without a signal, since its last call. It is optional.
 	Ended func() []alert.Subject
+	// Ignored, if set, is told of the senders whose events could not end an alert.
+	Ignored *origin.Ignored
 	// Polls is optional.
 	Polls Polls
 }
@@ -59,6 +62,7 @@ type run struct {
 	first   uint64 // the first event that any rule applies to
 	state   *eventrule.State
 	cursor  cursor
+	gate    *origin.Gate // nil while no origin is judged
 	// recalled says that state knows the order of the handled events.
 	recalled bool
 	skew     skew
@@ -88,7 +92,7 @@ func (r Runner) open(ctx context.Context, replica *task.Replica) (*run, error) {
 	if r.Polls != nil {
 		r.Polls.NoteEvents(state.Loaded)
 	}
-	state.Loaded = nil
+	state.Loaded, state.Ignore = nil, r.Ignored.Note
 	if resumed {
 		x.sweepAt = time.Now().Add(spoolGrace)
 	}
@@ -123,6 +127,9 @@ func (x *run) step(ctx context.Context) (wait time.Duration, err error) {
 	// The configuration is read second, so that it is no older than the events.
 	news := x.feed.take(x.state.Awaited())
 	if err := x.configure(ctx); err != nil {
+		return 0, err
+	}
+	if x.gate, err = x.replica.OriginGate(ctx); err != nil {
 		return 0, err
 	}
 	if err := x.prepareState(ctx); err != nil {

@@ -7,7 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/event/origin"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/store"
@@ -121,6 +123,15 @@ func (x *run) match(o eventrule.Occurrence) []eventrule.Hit {
 	}
 	hits := x.set.Match(o, &x.allowance)
 	x.state.Settle(o.Event, &x.allowance)
+	if len(hits) > 0 && x.gate != nil {
+		sender := alert.AcceptedOrigin
+		if !x.gate.Accepts(o.Trap) {
+			sender = alert.Origin(origin.Sender(o.Trap).String())
+		}
+		for i := range hits {
+			hits[i].Origin = sender
+		}
+	}
 	return hits
 }
 

@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago/internal/run/server/runsecrets"
 	"github.com/futago/futago/internal/text/bytetext"
 	"github.com/futago/futago/internal/text/charset"
-	"github.com/futago/futago/internal/text/credential"
 )
 
 const (
@@ -81,7 +80,7 @@ func (s *session) credentials() (values []string) {
 
 func credentialsIn(output map[string]string) (values []string) {
 	for key, value := range output {
-		if !found.IsUnusable(key) && credential.Named(found.Variable(key)) {
+		if !found.IsUnusable(key) && futago.IsCredentialName(found.Variable(key)) {
 			values = append(values, bytetext.Decode(value))
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"reflect"
 
 	"github.com/futago/futago/internal/alert"
@@ -17,10 +18,16 @@ import (
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/service"
+	"github.com/futago/futago/internal/text/credential"
 )
 
 // AddJob creates a unit and its trigger in one change. What exists with the same definition stays as it is.
 func (s Service) AddJob(ctx context.Context, actor service.Actor, add batch.Addition) (added batch.Added, _ error) {
+	rest, env := credential.CutAssignments(add.Command)
+	if len(env) > 0 {
+		maps.Copy(env, add.Env)
+		add.Command, add.Env = rest, env
+	}
 	if add.IfBusy == batch.SkipIfBusy && add.Cron == "" {
 		return added, futago.Errorf(futago.CodeInvalid, "if_busy: skip needs a schedule")
 	}

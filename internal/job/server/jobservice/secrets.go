@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/text/bytetext"
 	"github.com/futago/futago/internal/text/credential"
+	"github.com/futago/futago/internal/text/unixscript"
 )
 
 // ofJobs stands before what is sealed for jobs. Whoever may define them could else have the
@@ -118,7 +119,16 @@ func (k Secrets) OpenOrder(o *futago.RunOrder) {
 	}
 	slices.Sort(secrets)
 	runoutput.SetSecrets(o, slices.Compact(secrets))
+	if o.Input != "" {
+		o.Command, o.Script, o.Input = "/bin/sh", withInput(o.Command, k.open(o.Input, false)), ""
+	}
 	o.ScriptBytes = bytetext.Escaped(o.Script)
+}
+
+// withInput returns a script that runs a command with standard input, which is given in base64.
+func withInput(command, input string) string {
+	return "command -v base64 >/dev/null || { echo 'futago: --stdin needs base64 on this node' >&2; exit 127; }\n" +
+		"base64 -d <<'END-OF-INPUT' | /bin/sh -c " + unixscript.Quote(command) + "\n" + input + "\nEND-OF-INPUT\n"
 }
 
 // receiversOf lists where the jobs of a net send a variable: nodes, servers and other units.
@@ -157,12 +167,19 @@ func checkReceivers(next, stored *futago.JobUnit, variable string) error {
 
 // SealOrder seals the values of an order that a client may not read, as those of a job are.
 func (k Secrets) SealOrder(o *futago.RunOrder) (failure error) {
-	o.Env = maps.Clone(o.Env)
-	resource.ReplaceValue(reflect.ValueOf(o), func(plain string) string {
+	if err := resource.CheckCommands(reflect.ValueOf(o)); err != nil {
+		return err
+	}
+	seal := func(plain string) string {
 		sealed, err := k.Seal(plain)
 		failure = errors.Join(failure, err)
 		return credential.Embed(futago.Secret(sealed))
-	})
+	}
+	o.Env = maps.Clone(o.Env)
+	resource.ReplaceValue(reflect.ValueOf(o), seal)
+	if o.Input != "" {
+		o.Input = seal(o.Input)
+	}
 	return failure
 }
 

@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/jobtext"
+	"github.com/futago/futago/internal/job/secretvar"
 	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/manager/serve"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/service"
@@ -55,6 +58,10 @@ func (s Service) SetJobUnits(ctx context.Context, a service.Actor, list []futago
 
 // setUnits sets units and returns the warnings. first runs before each attempt, while no other change does.
 func (s Service) setUnits(ctx context.Context, a service.Actor, list []futago.JobUnit, first func(context.Context) error) (doubts []string, _ error) {
+	list = slices.Clone(list)
+	for i := range list {
+		list[i] = secretvar.Declared(list[i])
+	}
 	err := serve.SetObjects(ctx, s.Host, a, kinds.JobUnits, func(ctx context.Context) (sealed []futago.JobUnit, _ error) {
 		doubts = nil
 		if err := first(ctx); err != nil {
@@ -113,6 +120,11 @@ func (s Service) prepareUnit(ctx context.Context, a service.Actor, u futago.JobU
 	if err := u.Validate(); err != nil {
 		return u, err
 	}
+	if slices.ContainsFunc(u.Variables, hasTypeWithoutAsk) {
+		if err := s.RequireVersion(ctx, clusterversion.V9); err != nil {
+			return u, err
+		}
+	}
 	_, err = jobtext.Check(&u)
 	if err = cmp.Or(err, s.checkBindingEdit(ctx, a, u.ID)); err != nil {
 		return u, err
@@ -125,6 +137,10 @@ func (s Service) prepareUnit(ctx context.Context, a service.Actor, u futago.JobU
 		return u, err
 	}
 	return s.sealJobs(ctx, u)
+}
+
+func hasTypeWithoutAsk(v futago.JobVariable) bool {
+	return v.Ask == "" && v.Type != "" && v.Type != futago.JobTypeSecret
 }
 
 func calendarOf(j *futago.Job) string { return j.Calendar }

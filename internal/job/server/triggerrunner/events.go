@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/futago/futago/internal/event/origin"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/job/work"
@@ -42,6 +43,11 @@ func (known origins) of(nodes *node.Index, ids []futago.FacilityID) (list []*fut
 
 func (a *activeTrigger) hears(t *futago.Trap) bool {
 	return a.origins == nil || slices.ContainsFunc(a.origins, func(o *futago.Origins) bool { return o.Has(t.Origin()) })
+}
+
+// accepts reports whether the sender of a matching event may start the job. A trigger's own source accepts its senders.
+func (a *activeTrigger) accepts(gate *origin.Gate, t *futago.Trap) bool {
+	return gate == nil || a.Event.Source != "" || gate.Accepts(t)
 }
 
 // matched is an event that matches a trigger.
@@ -106,6 +112,10 @@ func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last ui
 	if err != nil {
 		return 0, arrived, nil, err
 	}
+	gate, err := r.replica.OriginGate(ctx)
+	if err != nil {
+		return 0, arrived, nil, err
+	}
 	start := time.Now()
 	r.allowance.TakeCostliest()
 	err = r.replica.Store.Follow(ctx, r.scanned+1, eventPage, func(row *store.EventRow, t *futago.Trap) error {
@@ -123,12 +133,18 @@ func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last ui
 				if row.ID <= a.state.Event || !a.hears(t) {
 					continue
 				}
-				if values := a.Match(&r.allowance, row.ID, arrived, t); values != nil {
-					if nodes := x.Trap(t); len(nodes) > 0 {
-						values["node"] = string(nodes[0])
-					}
-					found = append(found, matched{a, row.ID, arrived, values})
+				values := a.Match(&r.allowance, row.ID, arrived, t)
+				if values == nil {
+					continue
 				}
+				if !a.accepts(gate, t) {
+					r.Ignored.Note(origin.Sender(t))
+					continue
+				}
+				if nodes := x.Trap(t); len(nodes) > 0 {
+					values["node"] = string(nodes[0])
+				}
+				found = append(found, matched{a, row.ID, arrived, values})
 			}
 		})
 		r.countSkips(row.ID)

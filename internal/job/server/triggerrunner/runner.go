@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/event/origin"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/futago"
@@ -30,6 +31,8 @@ import (
 type Runner struct {
 	// Alerts, if set before Run, is told when the triggers fall behind the events.
 	Alerts alert.Sink
+	// Ignored, if set before Run, is told of the senders whose events start no job.
+	Ignored *origin.Ignored
 
 	env       task.Env
 	scheduler *scheduler.Scheduler

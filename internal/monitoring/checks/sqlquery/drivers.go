@@ -71,6 +71,7 @@ func mysqlConnector(q Query, server url.URL, dial Dialer) (driver.Connector, err
 	if q.Socket != "" { // MySQL authenticates differently there
 		c.Net, c.Addr = "unix", q.Socket
 	}
+	c.AllowFallbackToPlaintext = q.triesTLS
 	c.DialFunc, c.Logger = dial, &mysql.NopLogger{}
 	return mysql.NewConnector(c)
 }

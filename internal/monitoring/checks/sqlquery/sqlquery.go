@@ -7,7 +7,9 @@ import (
 	"context"
 	"crypto/tls"
 	"database/sql"
+	"errors"
 	"fmt"
+	"net"
 	"time"
 
 	"github.com/futago/futago/internal/futago"
@@ -29,7 +31,7 @@ type Query struct {
 	// Socket, if set, is a Unix socket that replaces the host and the port.
 	Socket                   string
 	Database, User, Password string
-	// TLS, if set, requires encryption.
+	// TLS, if set, requires encryption. Without it, PostgreSQL and MySQL get unverified TLS where they offer it.
 	TLS *tls.Config
 	SQL string
 	// Args are bound to the query's placeholders.
@@ -37,25 +39,63 @@ type Query struct {
 
 	// reply is the server's first, once Rows has connected.
 	reply *firstReply
+	// triesTLS says that TLS is only this attempt's choice.
+	triesTLS bool
+}
+
+var errSettings = errors.New("the settings are not valid")
+
+// begin signs in, and begins a transaction. As the databases' own clients do, it prefers TLS, and
+// continues without it after a failed handshake or a refusal by pg_hba.conf. It sends no password twice.
+func (p Query) begin(ctx context.Context) (*sql.DB, *sql.Tx, error) {
+	if p.TLS != nil || p.Socket != "" || p.Driver == "sqlserver" {
+		return p.attempt(ctx)
+	}
+	encrypted := p
+	encrypted.TLS, encrypted.triesTLS = &tls.Config{ServerName: p.Host, InsecureSkipVerify: true}, true //nolint:gosec // better than clear text
+	db, tx, err := encrypted.attempt(ctx)
+	if err == nil || ctx.Err() != nil {
+		return db, tx, err
+	}
+	dial, isNetwork := errors.AsType[*net.OpError](err)
+	unreachable := isNetwork && dial.Op == "dial"
+	failedHandshake := Reply(err) == "" && !unreachable
+	if failedHandshake || NeedsRule(err) {
+		return p.attempt(ctx)
+	}
+	return nil, nil, err
+}
+
+// attempt is one connection of [Query.begin].
+func (p Query) attempt(ctx context.Context) (*sql.DB, *sql.Tx, error) {
+	p.reply = &firstReply{}
+	connector, err := p.connector(ctx)
+	if err != nil {
+		return nil, nil, errSettings
+	}
+	db := sql.OpenDB(connector)
+	tx, err := db.BeginTx(ctx, &sql.TxOptions{ReadOnly: p.Driver != "sqlserver"})
+	if err == nil {
+		return db, tx, nil
+	}
+	_ = db.Close()
+	if Reply(err) != "" { // the driver has finished reading
+		err = &RejectionError{err, p.method()}
+	}
+	return nil, nil, err
 }
 
 // Rows returns the result, in which NULL is an empty string. It gives the outcome of the sign-in to note, which may replace its error.
 func (p Query) Rows(ctx context.Context, note func(err error, rejected bool) error) (columns []string, rows [][]string, _ error) {
-	p.reply = &firstReply{}
-	connector, err := p.connector(ctx)
-	if err != nil {
+	db, tx, err := p.begin(ctx)
+	if errors.Is(err, errSettings) {
 		return nil, nil, note(futago.Errorf(futago.CodeInvalid, "the connection settings for %s at %s are not valid", p.Driver, cmp.Or(p.Socket, p.Host)), false)
 	}
-	db := sql.OpenDB(connector)
-	defer db.Close()
-	tx, err := db.BeginTx(ctx, &sql.TxOptions{ReadOnly: p.Driver != "sqlserver"})
 	if err != nil {
 		cause, rejected := cmp.Or(ctx.Err(), err), Drivers[p.Driver].Rejected(err)
-		if Reply(cause) != "" { // the driver has finished reading
-			cause = &RejectionError{cause, p.method()}
-		}
 		return nil, nil, note(futago.Errorf(futago.CodeUnavailable, "cannot connect to %s at %s", p.Driver, cmp.Or(p.Socket, p.Host)).Wrap(cause), rejected)
 	}
+	defer db.Close()
 	_ = note(nil, false)
 	defer func() { _ = tx.Rollback() }()
 	if p.Driver == "mysql" {

@@ -39,6 +39,9 @@ type instance struct {
 
 	inherited bool // it was in this leader's first configuration
 
+	// variableSecrets masks the node's secret variables that the check uses. It is nil without any.
+	variableSecrets *monitoring.Mask
+
 	// These belong to the schedule.
 	check   monitoring.Checker
 	hanging bool
@@ -177,7 +180,7 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 }
 
 func (e *Engine) checker(in *instance) monitoring.Checker {
-	return e.checkerOfAll(in).Selecting(in.policy.Selection()).Masked(e.maskOf(in))
+	return e.checkerOfAll(in).Selecting(in.policy.Selection()).Masked(e.maskOf(in)).Masked(in.variableSecrets)
 }
 
 func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {

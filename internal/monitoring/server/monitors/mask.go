@@ -1,10 +1,15 @@
 package monitors
 
 import (
+	"bytes"
+	"encoding/json"
+	"strings"
 	"sync"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 )
 
 // sharedMask is built once for all nodes of a monitor.
@@ -31,11 +36,33 @@ func (e *Engine) maskOf(in *instance) *monitoring.Mask {
 		return d.masker()
 	}
 	var secrets []string
-	_, _ = in.host.WithSecrets(func(_ string, s futago.Secret) (futago.Secret, error) { // this never fails
+	_, _ = in.host.WithAccessSecrets(func(_ string, s futago.Secret) (futago.Secret, error) { // this never fails
 		if plain, err := e.o.Keys.Open(s); err == nil { // otherwise the check reports it
 			secrets = append(secrets, plain)
 		}
 		return s, nil
 	})
 	return monitoring.NewMask(&d.Check, secrets...)
+}
+
+// openVariables returns a node with the secret variables that a check uses in clear, and their mask.
+func openVariables(n *futago.Node, c *monitoring.Check, keys resource.Keys) (*futago.Node, *monitoring.Mask, error) {
+	var doc []byte
+	var secrets []string
+	opened, err := n.WithSecretVariables(func(field string, s futago.Secret) (futago.Secret, error) {
+		if doc == nil {
+			doc, _ = json.Marshal(c) // it was decoded from JSON
+		}
+		if !s.Sealed() || !bytes.Contains(doc, []byte("node."+strings.TrimPrefix(field, "variables."))) {
+			return s, nil
+		}
+		plain, err := keys.Open(s)
+		plain = strings.TrimPrefix(plain, kinds.JobSecretPrefix)
+		secrets = append(secrets, plain)
+		return futago.Secret(plain), err
+	})
+	if err != nil || secrets == nil {
+		return n, nil, err
+	}
+	return &opened, monitoring.MaskOf(secrets), nil
 }

@@ -88,7 +88,7 @@ func (e *Engine) recheck(c *config, in *instance) {
 	at := e.wall(time.Now())
 	entry, err := e.await(ctx, agent, *in.assignment)
 	if current := e.config.Load().find(in.target); err == nil && current != nil && current.assignment != nil && current.assignment.Revision == in.assignment.Revision {
-		e.observeRecheck(current, at, current.definition.masker().Result(entry.Result))
+		e.observeRecheck(current, at, current.variableSecrets.Result(current.definition.masker().Result(entry.Result)))
 	}
 }
 

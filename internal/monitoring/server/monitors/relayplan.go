@@ -1,6 +1,7 @@
 package monitors
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -103,9 +104,11 @@ func (c *config) newInstance(d *definition, p *monitoring.Policy, n *futago.Node
 	if p.ChecksLocalhost() {
 		host = monitoring.AtLocalhost(host)
 	}
+	host, secrets, errSecrets := openVariables(host, &p.Check, c.keys)
 	in := newInstance(d, p, host)
+	in.variableSecrets = secrets
 	in.credential, in.err, in.lacksAccount = credential, err, err != nil && d.Account() != ""
-	if err != nil {
+	if in.err = cmp.Or(in.err, errSecrets); in.err != nil {
 		in.assignment = nil // the leader reports it
 	}
 	in.via = in.relay(c.vias[n.ID])

@@ -85,7 +85,7 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 			if in.via != "" {
 				observe = relay.observe
 			}
-			changed = observe(in, entry.At, in.definition.masker().Result(entry.Result).Bounded()) || changed
+			changed = observe(in, entry.At, in.variableSecrets.Result(in.definition.masker().Result(entry.Result)).Bounded()) || changed
 		}
 	}
 	if foreign > 0 {

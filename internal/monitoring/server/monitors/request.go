@@ -82,7 +82,7 @@ func (e *Engine) once(ctx context.Context, c *config, d *definition, n *futago.N
 	policy, _ := d.ForNode(c.nodes, n.ID)
 	in, status := c.newInstance(d, policy, n), monitoring.Status{Monitor: d.Name, Node: n.ID, At: e.env.Now().UTC()}
 	judge := func(r monitoring.Result) []monitoring.Verdict {
-		return policy.Judge(e.verifyIdentity(in, status.At, e.withNames(in, r), false))
+		return policy.Judge(e.verifyIdentity(in, status.At, e.withNames(in, in.variableSecrets.Result(r)), false))
 	}
 	if in.assignment != nil {
 		in.assignment.Retry = signin.PurposeOf(ctx) == signin.Retry

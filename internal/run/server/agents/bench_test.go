@@ -274,3 +274,5 @@ func visit(ctx context.Context, at, name string, cert tls.Certificate) error {
 		}
 	}
 }
+
+func (byName) IsOfGroup(netip.Addr) bool { return false }

@@ -24,6 +24,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 type world struct {
 	mu       sync.Mutex
 	nodes    []futago.Node
+	ofGroups []netip.Addr
 	topics   []futago.Topic
 	enrolled []futago.Agent
 	reports  []string
@@ -49,6 +50,8 @@ func (w *world) Agent(p futago.AgentPoll) (served []futago.FacilityID, problem s
 	}
 	return served, problem
 }
+
+func (w *world) IsOfGroup(a netip.Addr) bool { return slices.Contains(w.ofGroups, a) }
 
 func (w *world) Node(id futago.FacilityID) (futago.Node, bool) {
 	w.mu.Lock()

@@ -7,9 +7,19 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// mayServe returns which nodes an agent serves, and what is wrong with that. An agent with an ordinary
-// token leaves out those that are reserved for another. The caller holds mu.
+// mayServe returns which nodes an agent serves, and what is wrong with that. The caller holds mu.
 func (l *List) mayServe(a futago.Agent, p futago.AgentPoll) (nodes []futago.FacilityID, problem string) {
+	matched, problem := l.unreserved(a, p)
+	if len(a.Facilities) > 0 {
+		return matched, problem
+	}
+	own, twins, ambiguous := l.withoutTwins(a, p, matched)
+	return own, join(problem, twinsProblem(own, twins, ambiguous))
+}
+
+// unreserved returns the nodes that an agent claims. One with an ordinary token leaves out those
+// that are reserved for another. The caller holds mu.
+func (l *List) unreserved(a futago.Agent, p futago.AgentPoll) (nodes []futago.FacilityID, problem string) {
 	claimed, problem := l.claims(a, p)
 	if len(a.Facilities) > 0 {
 		return claimed, problem

@@ -50,7 +50,7 @@ type sshHost struct {
 }
 
 func newSSH(n futago.Node, keys resource.Keys, s *session) (host, error) {
-	n, err := n.WithSecrets(func(_ string, s futago.Secret) (futago.Secret, error) {
+	n, err := n.WithAccessSecrets(func(_ string, s futago.Secret) (futago.Secret, error) {
 		plain, err := keys.Open(s)
 		return futago.Secret(plain), err
 	})

@@ -75,27 +75,25 @@ func (f Finder) ToStore(ctx context.Context, r futago.RunResult) (futago.RunResu
 	return masked, nil
 }
 
-// Values returns the secrets of a stored run's order, of its session, and of the sessions around that.
+// Values returns the secrets of a stored run's order, and of all sessions that have the same root as its own.
 func (f Finder) Values(ctx context.Context, run *futago.Run) ([]string, error) {
-	holders := []any{run.Batch.Order}
-	id := run.Batch.Order.Session
-	for depth := 0; id != "" && depth <= futago.MaxJobDepth; depth++ {
-		start, exists, err := f.Store.SessionStart(ctx, id)
-		if err != nil {
-			return nil, err
-		}
-		if !exists {
-			break
-		}
+	order := run.Batch.Order
+	order.Input = "" // input may be any text, such as a script
+	holders := []any{order}
+	sessions, err := f.family(ctx, order.Session)
+	if err != nil {
+		return nil, err
+	}
+	for i := range sessions {
+		start := &sessions[i]
 		holders = append(holders, start)
 		for _, job := range finders(&start.Unit) {
-			found, err := f.Store.FoundValues(ctx, id, job, run.Facility, maxFinders)
+			found, err := f.Store.FoundValues(ctx, start.ID, job, run.Facility, maxFinders)
 			if err != nil {
 				return nil, err
 			}
 			holders = append(holders, found)
 		}
-		id, _, _ = strings.Cut(start.Trigger.Run, "~")
 	}
 	text, err := json.Marshal(holders)
 	values := append(f.open(string(text)), runlog.UnsealedOf(&run.Batch.Order)...)

@@ -23,7 +23,7 @@ func maskRun(run *futago.Run) {
 // maskOrder hides the credentials of an order that a client reads. That includes sealed ones,
 // which any other order could have opened.
 func maskOrder(o *futago.RunOrder) {
-	for _, text := range []*string{&o.Command, &o.User, &o.Directory, &o.OutputFile, &o.StopCommand} {
+	for _, text := range []*string{&o.Command, &o.User, &o.Directory, &o.OutputFile, &o.StopCommand, &o.Input} {
 		*text = credential.MaskSealed(*text)
 	}
 	o.Env = maps.Clone(o.Env)

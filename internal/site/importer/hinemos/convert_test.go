@@ -230,9 +230,9 @@ func TestSecretsAndUnreadableJobs(t *testing.T) {
 		`<jobMasters><JobInfo id="U" jobunitId="U" type="0"><param paramId="CONN" value="postgres://u:long-secret@db/x"/></JobInfo>
 		<JobInfo id="A" jobunitId="U" parentJobId="U" type="2" facilityId="INTERNAL" startCommand="x"/>
 		<JobInfo id="B" jobunitId="U" parentJobId="U" type="2" facilityId="n" startCommand="x" exclusiveBranch="true"><exclusiveJobValue next="A"/></JobInfo></jobMasters>`)
-	expect(t, r, "the variable DB_PASSWORD, because\ntype:secret\nscope INTERNAL; an approval\ncannot be read; the job is held")
-	if bytes.Contains(must(json.Marshal(r)), []byte("hunter2")) {
-		t.Error("a node has the password")
+	expect(t, r, "type:secret\nscope INTERNAL; an approval\ncannot be read; the job is held")
+	if !r.Repository.Nodes[0].IsSecret("DB_PASSWORD") {
+		t.Error("the node's password is no secret")
 	}
 }
 

@@ -171,7 +171,7 @@ func (c *converter) node(id string, e *element) futago.Node {
 	maps.Copy(variables, n.Variables)
 	for _, v := range e.all("NodeVariableInfo") {
 		name, value := v.word("nodeVariableName"), v.raw("nodeVariableValue")
-		if isSecret(name, value) {
+		if isSecret(name, value) && !futago.IsCredentialName(nodeVariableName(name)) { // such a name has it sealed
 			c.leaveOut("the variable %s, because it holds a credential and everyone can read a node's variables; give the jobs a secret variable instead", name)
 			continue
 		}

@@ -187,6 +187,10 @@ func (Empty) Directory(context.Context, string) (*access.Directory, string, erro
 	return nil, "", nil
 }
 
+func (Empty) SignOut(context.Context, access.SignOut) error { return nil }
+
+func (Empty) IsSignedOut(context.Context, string) (bool, error) { return false, nil }
+
 func (Empty) NoteToken(context.Context, futago.Token) {}
 
 func (Empty) GetObject(context.Context, resource.Kind, string) (resource.Object, error) {

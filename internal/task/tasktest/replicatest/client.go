@@ -5,11 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/netip"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -126,10 +128,11 @@ func (c *Client) RemoveNode(id futago.FacilityID) {
 	c.Edit(func(e *node.Edit) error { return e.Remove(id) })
 }
 
-// Send delivers one batch of traps from 192.0.2.1 to both managers.
+// Send delivers one batch of traps from the accepted sender 192.0.2.1 to both managers.
 func (c *Client) Send(traps ...futago.Trap) {
 	c.Helper()
 	at, from := c.Now().UnixNano(), netip.MustParseAddrPort("192.0.2.1:1")
+	c.accept(from.Addr())
 	b := command.TrapBatch{Spool: command.ID{1}, First: c.traps + 1, Watermark: at, ProposedAt: at}
 	for i, t := range traps {
 		t.Source = from
@@ -141,6 +144,19 @@ func (c *Client) Send(traps ...futago.Trap) {
 	for _, b.Member = range []futago.MemberID{futago.MemberA, futago.MemberB} {
 		c.Must(c.commit(&b))
 	}
+}
+
+// accept lets the events of a sender start jobs, where the cluster version asks for that.
+func (c *Client) accept(sender netip.Addr) {
+	c.Helper()
+	m, prefix := c.Replica().Machine, netip.PrefixFrom(sender, sender.BitLen())
+	settings := *m.Settings()
+	if m.Version() < clusterversion.V9 || slices.Contains(settings.AcceptedSenders, prefix) {
+		return
+	}
+	settings.Revision++
+	settings.AcceptedSenders = append(slices.Clone(settings.AcceptedSenders), prefix)
+	c.Must(c.Propose(&command.PutIntakeSettings{Settings: settings}))
 }
 
 // Syslog sends syslog messages.

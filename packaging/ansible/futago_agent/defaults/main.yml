@@ -1,5 +1,7 @@
 # The output of "futago token agent". If it is empty, futago_agent_cli creates one for each host that needs it.
 futago_agent_token: ""
+# Whether that token lets a reinstalled host replace the agent that has its name and addresses.
+futago_agent_replace: false
 # The manager to download from, as HOST:PORT. By default, the first in the token that answers.
 futago_agent_manager: ""
 # The text of agent.toml. If it is empty, the file is left alone.

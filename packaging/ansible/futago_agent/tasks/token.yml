@@ -6,7 +6,7 @@
   check_mode: false
 
 - name: Create a token for this host
-  ansible.builtin.command: {argv: "{{ futago_agent_cli + ['token', 'agent', '--output=json'] }}"}
+  ansible.builtin.command: {argv: "{{ futago_agent_cli + ['token', 'agent', '--output=json'] + (['--replace'] if futago_agent_replace | bool else []) }}"}
   delegate_to: "{{ futago_agent_cli_host }}"
   become: "{{ futago_agent_cli_become }}"
   register: futago_agent_issued
