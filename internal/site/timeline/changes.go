@@ -82,7 +82,7 @@ func requestEntry(parts []Entry) Entry {
 	e := Entry{At: parts[0].At, Kind: Silence, Who: parts[0].Who, Parts: parts}
 	if len(parts) == 1 {
 		e = parts[0]
-		e.Diff, e.Parts = nil, parts
+		e.Change, e.Parts = nil, parts
 	}
 	for i := range parts {
 		e.Affects = e.Affects || parts[i].Affects
@@ -178,10 +178,7 @@ func placesOf(k resource.Kind, name string, object json.RawMessage) (places []fu
 }
 
 func (b *builder) changeEntry(request *access.Entry, c access.Change) Entry {
-	e := Entry{At: request.At, Kind: Change, Who: request.Who, Subject: c.Object, State: "changed", Diff: Diff(c)}
-	if b.byRequest {
-		e.Edit = EditOf(c)
-	}
+	e := Entry{At: request.At, Kind: Change, Who: request.Who, Subject: c.Object, State: "changed", Change: &c}
 	switch {
 	case c.Truncated:
 	case c.Before == nil:
@@ -203,6 +200,24 @@ func (b *builder) changeEntry(request *access.Entry, c access.Change) Entry {
 		e.Kind, e.Text, e.Node = Silence, s.Comment, b.onlyNode(&s)
 	}
 	return e
+}
+
+// describe compares the sides of the changes that are on the page, which is the costly part of reading them.
+func (b *builder) describe(entries []Entry) {
+	for i := range entries {
+		e := &entries[i]
+		b.describe(e.Parts)
+		if len(e.Parts) == 1 {
+			e.Edit = e.Parts[0].Edit
+		}
+		if e.Change == nil {
+			continue
+		}
+		if b.byRequest {
+			e.Edit = EditOf(*e.Change)
+		}
+		e.Diff, e.Change = Diff(*e.Change), nil
+	}
 }
 
 // Diff returns the first lines of a change's diff.

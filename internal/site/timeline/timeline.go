@@ -61,6 +61,8 @@ type Entry struct {
 	// Edit describes a change, and Parts are the changes of one request; see [Query.ByRequest].
 	Edit  Edit    `json:"-"`
 	Parts []Entry `json:"-"`
+	// Change is set only while the page is read, until Diff and Edit replace it.
+	Change *access.Change `json:"-"`
 	// Affects says that a change affects the check or job of the alert; see [Query.Related].
 	Affects bool `json:"-"`
 	// ByHand says that an operator has resolved the alert.
@@ -108,6 +110,7 @@ const (
 	maxPages     = 11  // read from one record
 	maxLogLines  = 100 // on one page
 	maxDiffLines = 200
+	maxParts     = 4000 // changed objects after which a page of requests ends
 )
 
 // builder collects the entries of one page.
@@ -140,17 +143,19 @@ func Read(ctx context.Context, s Source, q Query) (Page, error) {
 	slices.Reverse(b.Entries) // of an alert's lines with one time, the last is the newest
 	slices.SortStableFunc(b.Entries, func(x, y Entry) int { return y.At.Compare(x.At) })
 	if b.focus == nil {
-		b.cut(b.limit)
+		b.cut(b.pageLimit())
 	} else {
 		b.keepNearest(b.limit)
 	}
+	b.describe(b.Entries)
 	return b.Page, nil
 }
 
 // trim drops the entries that cannot be on the page, whatever else is read. It keeps those of
 // one older time, from which cut learns that there is another page.
 func (b *builder) trim() {
-	if len(b.Entries) <= b.limit {
+	limit := b.pageLimit()
+	if len(b.Entries) <= limit {
 		return
 	}
 	if b.focus != nil {
@@ -162,11 +167,31 @@ func (b *builder) trim() {
 		times[i] = b.Entries[i].At
 	}
 	slices.SortFunc(times, func(x, y time.Time) int { return y.Compare(x) })
-	older := slices.IndexFunc(times, times[b.limit-1].After)
+	older := slices.IndexFunc(times, times[limit-1].After)
 	if older >= 0 {
 		b.floor = times[older]
 		b.Entries = slices.DeleteFunc(b.Entries, func(e Entry) bool { return e.At.Before(b.floor) })
 	}
+}
+
+// pageLimit returns how many entries the page can have. Requests that changed many objects end it early.
+func (b *builder) pageLimit() int {
+	if !b.byRequest || b.focus != nil {
+		return b.limit
+	}
+	newestFirst := make([]*Entry, len(b.Entries))
+	for i := range b.Entries {
+		newestFirst[i] = &b.Entries[i]
+	}
+	slices.SortFunc(newestFirst, func(x, y *Entry) int { return y.At.Compare(x.At) })
+	parts := 0
+	for i, e := range newestFirst {
+		parts += len(e.Parts)
+		if parts >= maxParts {
+			return min(i+1, b.limit)
+		}
+	}
+	return b.limit
 }
 
 // cut ends the page between two times.
