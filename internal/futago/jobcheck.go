@@ -85,7 +85,7 @@ func (c *jobCheck) collect(j *Job, depth int) error {
 		}
 		c.jobs[id] = j
 	}
-	if depth > MaxJobDepth || len(c.jobs) > MaxJobs {
+	if depth > MaxJobDepth || len(c.jobs)-1 > MaxJobs { // the unit itself is not one of them
 		return Errorf(CodeInvalid, "job %q: there are more than %d jobs, or more than %d nested nets", j.ID, MaxJobs, MaxJobDepth).
 			WithAction("put a part into a unit of its own, and start that")
 	}
