@@ -1,122 +1,183 @@
 package httpapi
 
 import (
-	"context"
+	"cmp"
 	"net/http"
-	"time"
+	"slices"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
-	"github.com/go-chi/chi/v5"
+	"github.com/danielgtaylor/huma/v2/adapters/humachi"
+	"github.com/klauspost/compress/snappy"
 
+	"github.com/futago/futago/httpapi/internal/budget"
+	"github.com/futago/futago/httpapi/internal/jsoncheck"
 	"github.com/futago/futago/httpapi/internal/monitorapi"
-	"github.com/futago/futago/httpapi/internal/slots"
 	"github.com/futago/futago/internal/futago"
 )
 
-// A request that finds all slots of its class taken waits in a short queue.
+// The memory of a request's work, apart from its body. [budget.Request.Reserve] raises it for a route with large replies.
 const (
-	admissionQueue = 64
-	admissionWait  = 5 * time.Second
+	smallWork = 64 << 10
+	listWork  = 2 << 20
+	pageWork  = 16 << 20 // a page of history
+	siteWork  = 48 << 20 // all nodes, or all runs of a session
 )
 
-// requestClass limits how many expensive requests of one kind run concurrently.
-type requestClass struct {
-	name  string
-	slots chan struct{}
-	queue *slots.Pool
+// heavyRoutes are the operations and console pages that build more than an ordinary list.
+var heavyRoutes = map[int64][]string{
+	pageWork: {
+		"list-events", "/events", "/part/events", "/part/histogram", "/events.csv",
+		"list-alerts", "list-audit", "get-timeline", "/timeline",
+		"plan-jobs", "plan-triggers", "/jobs/{id}", "/schedule", "/schedule/preview", previewPath,
+		monitorapi.QueryRoute, "top-series", "delete-series", "/nodes/{id}/graphs", "/explore/top",
+		"diary",
+	},
+	siteWork: {
+		"am-list-alerts", "am-list-groups", "/alerts", "get-repository", "put-repository", "replay", "diag",
+		"get-session", "export-sessions", "/sessions/{id}", "/sessions/{id}/jobs/{job}", "/sessions/{id}/failures",
+		"report-availability", "report-availability-csv", "report-jobs", "report-jobs-csv", "/reports", "/part/availability", "/reports/jobs",
+	},
 }
 
-// admission maps operation IDs to their classes.
-type admission map[string]*requestClass
+// essentialRoutes show a cluster's state, sign a user in, or repair the cluster.
+var essentialRoutes = []string{
+	"status", "whoami", "create-login", "/cluster",
+	"switch", "get-switch", "get-maintenance", "put-maintenance", "end-maintenance", "put-third-vote", "create-join-token",
+	"confirm-clock", "get-fence", "confirm-fence", "end-safe-mode", "purge-events", "operate-group",
+}
 
-func newAdmission() admission {
-	a := admission{}
-	class := func(name string, width int, operations ...string) {
-		c := &requestClass{name, make(chan struct{}, width), slots.New(admissionQueue)}
-		for _, op := range operations {
-			a[op] = c
+// needOf returns what an operation or console page reserves, apart from its body.
+func needOf(route string) budget.Need {
+	need := budget.Need{Route: route, Bytes: smallWork, Essential: slices.Contains(essentialRoutes, route), BodyTimeout: requestTimeout}
+	isList := strings.HasPrefix(route, "list-") || strings.HasPrefix(route, "/")
+	if isList && !need.Essential {
+		need.Bytes = listWork
+	}
+	for bytes, routes := range heavyRoutes {
+		if slices.Contains(routes, route) {
+			need.Bytes = bytes
 		}
 	}
-	class("event searches", 4, "list-events")
-	class("timelines", 4, "get-timeline")
-	class("lists of all alerts", 2, "am-list-alerts", "am-list-groups")
-	class("job session reads", 2, "get-session")
-	class("job history exports", 1, "export-sessions")
-	class("metric queries", 4, monitorapi.QueryRoute, "top-series", "delete-series")
-	class("reports", 2, "report-availability", "report-availability-csv", "report-jobs", "report-jobs-csv")
-	class("remote writes", 8, monitorapi.RemoteWriteRoute)
-	class("posts of alerts", 2, monitorapi.PostAlertsRoute)
-	class("imports", 2, "put-repository", "put-jobs", "replay")
-	class("exports", 2, "get-repository")
-	class("plans", 2, "plan-jobs", "plan-triggers")
-	class("support requests", 2, "diag", "diary")
-	return a
+	return need
 }
 
-// enter takes a slot, which leave returns. Its error becomes a 503 with Retry-After.
-func (c *requestClass) enter(ctx context.Context, who caller) error {
-	release := c.queue.Take(who.sharing())
-	if release != nil {
-		defer release()
-		select {
-		case c.slots <- struct{}{}:
-			return nil
-		case <-time.After(admissionWait):
-		case <-ctx.Done():
-		}
-	}
-	return futago.Errorf(futago.CodeUnavailable, "too many %s are in progress (limit %d)", c.name, cap(c.slots)).WithAction("retry in a few seconds")
-}
-
-func (c *requestClass) leave() { <-c.slots }
-
-// admit runs before the body is read, so a waiting request holds little memory.
-func (a *API) admit(ctx huma.Context, next func(huma.Context)) {
-	if c := a.admission[ctx.Operation().OperationID]; c != nil {
-		if err := c.enter(ctx.Context(), callerOf(ctx.Context())); err != nil {
-			a.refuse(ctx, err)
-			return
-		}
-		defer c.leave()
-	}
-	next(ctx)
-}
-
-// pageOperations names the operation whose class an expensive console page shares.
-var pageOperations = map[string]string{
-	"/events": "list-events", "/part/events": "list-events", "/part/histogram": "list-events", "/events.csv": "list-events",
-	"/nodes/{id}/graphs": monitorapi.QueryRoute, "/timeline": "get-timeline", "/alerts": "am-list-alerts",
-	"/sessions/{id}": "get-session", "/sessions/{id}/jobs/{job}": "get-session", "/jobs/{id}": "plan-jobs", "/schedule": "plan-triggers",
-	"/sessions/{id}/failures": "get-session", "/schedule/preview": "plan-triggers", previewPath: "plan-jobs", "/explore/top": monitorapi.QueryRoute,
-	"/reports": "report-availability", "/part/availability": "report-availability", "/reports/jobs": "report-jobs",
-}
-
-// pageSlot is the slot that a console request holds, if any.
-type pageSlot struct{ class *requestClass }
-
-func withPageSlot(next http.Handler) http.Handler {
+// metered gives a request its account in the budget. It follows authentication, so anonymous requests reserve nothing.
+func (a *API) metered(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		slot := &pageSlot{}
+		account := a.budget.Open(w, callerOf(r.Context()).sharing())
+		defer account.Close()
 		defer func() {
-			if slot.class != nil {
-				slot.class.leave()
+			if account.Lost && recover() != nil { // the framework panics when it cannot write, but that is no fault
+				panic(http.ErrAbortHandler)
 			}
 		}()
-		next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), pageSlot{}, slot)))
+		next.ServeHTTP(account, r)
 	})
 }
 
-// admitPage runs after authentication, so anonymous requests cannot occupy slots.
-func (a *API) admitPage(r *http.Request) error {
-	c := a.admission[pageOperations[chi.RouteContext(r.Context()).RoutePattern()]]
-	slot, ok := r.Context().Value(pageSlot{}).(*pageSlot)
-	if c == nil || !ok || slot.class != nil || r.Method == http.MethodPost && r.URL.Path != previewPath {
+// admit receives the body of a request that has passed [API.metered], and then reserves the memory for its work.
+// explain may replace the refusal of a body that has too many items.
+func admit(w http.ResponseWriter, r *http.Request, need budget.Need, explain func(body []byte) error) error {
+	account, isMetered := w.(*budget.Request)
+	if !isMetered {
+		return futago.Errorf(futago.CodeInternal, "route %s is outside the budget", need.Route)
+	}
+	body, err := account.Receive(r, need)
+	if err != nil {
+		return err
+	}
+	if need.Route == monitorapi.RemoteWriteRoute {
+		const copies = 3                   // the message, its samples, and their log entry
+		size, _ := snappy.DecodedLen(body) // the route reports a wrong one
+		need.Bytes += copies * int64(size)
+		return account.Reserve(r.Context(), need)
+	}
+	shape := jsoncheck.Measure(body)
+	if err := shape.CheckPaths(); err != nil {
+		return err
+	}
+	tooMany := shape.CheckItems()
+	if tooMany == nil {
+		need.Bytes += shape.Memory()
+		return account.Reserve(r.Context(), need)
+	}
+	if explain == nil {
+		return tooMany
+	}
+	need.Bytes += int64(len(body))
+	if err := account.Reserve(r.Context(), need); err != nil {
+		return err
+	}
+	return cmp.Or(explain(body), tooMany)
+}
+
+// admitOperation returns the middleware that admits an operation. Streams and backups have their own slots.
+func (a *API) admitOperation(id string, schemas huma.Registry) func(huma.Context, func(huma.Context)) {
+	ofRoute := needOf(id)
+	return func(ctx huma.Context, next func(huma.Context)) {
+		op, need := ctx.Operation(), ofRoute
+		if !live(op.Path) && id != "backup" {
+			r, w := humachi.Unwrap(ctx)
+			need.MaxBody, need.BodyTimeout = op.MaxBodyBytes, cmp.Or(op.BodyReadTimeout, need.BodyTimeout)
+			if err := admit(w, r, need, func(body []byte) error { return manyMistakes(op, schemas, body) }); err != nil {
+				a.refuse(ctx, err)
+				return
+			}
+		}
+		next(ctx)
+	}
+}
+
+// limitMistakes returns the last middleware of an operation. It refuses a body with more mistakes than an error lists.
+func (a *API) limitMistakes(schemas huma.Registry) func(huma.Context, func(huma.Context)) {
+	return func(ctx huma.Context, next func(huma.Context)) {
+		var refusal error
+		r, _ := humachi.Unwrap(ctx)
+		mayBeLarge := r.ContentLength < 0 || r.ContentLength > jsoncheck.Small
+		if mayBeLarge && ctx.Operation().RequestBody != nil {
+			rewriteBody(ctx, func(body []byte) []byte {
+				refusal = manyMistakes(ctx.Operation(), schemas, body)
+				return body
+			})
+		}
+		if refusal != nil {
+			a.refuse(ctx, refusal)
+			return
+		}
+		next(ctx)
+	}
+}
+
+// manyMistakes returns the refusal of a body with more mistakes than an error lists, or nil.
+func manyMistakes(op *huma.Operation, schemas huma.Registry, body []byte) error {
+	content := op.RequestBody.Content[formJSON]
+	if content == nil || content.Schema == nil || op.SkipValidateBody {
 		return nil
 	}
-	v, _ := r.Context().Value(visitorKey{}).(visitor)
-	err := c.enter(r.Context(), v.caller)
-	if err == nil {
-		slot.class = c
+	found := jsoncheck.Find(schemas, content.Schema, "body", body)
+	if found.Count <= jsoncheck.MaxListed {
+		return nil
 	}
-	return err
+	return invalidRequest(http.StatusUnprocessableEntity, "", found)
+}
+
+// maxPageBody is the largest body that a console page takes: a draft of the editor.
+const maxPageBody = 4 << 20
+
+// admitPage admits a request for a console page.
+func admitPage(account *budget.Request, r *http.Request, route string) error {
+	need := needOf(route)
+	if r.Method == http.MethodPost {
+		const perByte = 64 // a form may have YAML
+		need.MaxBody = maxPageBody
+		need.Bytes = smallWork + perByte*maxPageBody
+		if r.ContentLength >= 0 {
+			need.Bytes = smallWork + perByte*min(r.ContentLength, maxPageBody)
+		}
+		if route == previewPath {
+			need.Bytes += pageWork
+		}
+	}
+	return admit(account, r, need, nil)
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
+	"github.com/futago/futago/httpapi/internal/budget"
+	"github.com/futago/futago/httpapi/internal/jsoncheck"
 	"github.com/futago/futago/internal/cluster/enrol"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/cpuqueue"
@@ -55,7 +57,7 @@ func (a *API) agentRoutes(r chi.Router) {
 // agentCall serves agents that send JSON.
 func agentCall[I any](a *API, limit int64, serve func(w http.ResponseWriter, r *http.Request, who futago.Agent, in I)) http.HandlerFunc {
 	return a.leading(func(w http.ResponseWriter, r *http.Request, who futago.Agent) {
-		in, err := readBody[I](w, r, limit)
+		in, err := readAgentBody[I](a, w, r, limit)
 		if err != nil {
 			a.reply(w, r, nil, err)
 			return
@@ -114,6 +116,19 @@ func (a *API) agent(r *http.Request) (futago.Agent, error) {
 		return futago.Agent{}, futago.Errorf(futago.CodeUnauthorized, "agents must connect over HTTPS")
 	}
 	return a.o.Services.Agents.Agent(r.Context(), r.TLS.PeerCertificates)
+}
+
+// readAgentBody reads a body within the agents' share of the budget. A small one takes no more than its connection.
+func readAgentBody[I any](a *API, w http.ResponseWriter, r *http.Request, limit int64) (in I, err error) {
+	if r.ContentLength >= 0 && r.ContentLength <= jsoncheck.Small {
+		return readBody[I](w, r, limit)
+	}
+	account := a.budget.Open(w, callerOf(r.Context()).sharing())
+	defer account.Close()
+	if _, err := account.Receive(r, budget.Need{Agent: true, MaxBody: limit, BodyTimeout: agentBody}); err != nil {
+		return in, err
+	}
+	return readBody[I](account, r, limit)
 }
 
 // readBody reads what an agent sends. Members that this version does not know are passed
@@ -182,7 +197,7 @@ func (a *API) enrol(w http.ResponseWriter, r *http.Request) {
 
 // poll answers apart from the server, for thousands wait, and as many come again within a minute. A standby holds those that may be parked.
 func (a *API) poll(w http.ResponseWriter, r *http.Request, who futago.Agent) {
-	in, err := readBody[futago.AgentPoll](w, r, maxAgentPoll)
+	in, err := readAgentBody[futago.AgentPoll](a, w, r, maxAgentPoll)
 	if err == nil && in.Park == 0 {
 		err = a.leads(callerOf(r.Context()))
 	}

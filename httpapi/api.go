@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net/http"
@@ -15,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/futago/futago/httpapi/internal/alertapi"
+	"github.com/futago/futago/httpapi/internal/budget"
 	"github.com/futago/futago/httpapi/internal/monitorapi"
 	"github.com/futago/futago/httpapi/internal/queue"
 	"github.com/futago/futago/httpapi/internal/rest"
@@ -22,6 +24,7 @@ import (
 	"github.com/futago/futago/httpapi/park"
 	"github.com/futago/futago/internal/alert/acklink"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/memlimit"
 )
 
 // Bounds of one request.
@@ -45,9 +48,9 @@ type API struct {
 	gate    queue.Gate  // of agents
 	turns   queue.Turns // of changes of runs
 
-	admission admission
-	roles     roleCache
-	visits    visitCounts
+	budget *budget.Budget
+	roles  roleCache
+	visits visitCounts
 
 	routesOnce sync.Once
 	routes     http.Handler
@@ -61,7 +64,7 @@ func New(o Options) (*API, error) {
 	a := &API{
 		o: o, log: o.Logger.With("component", "httpapi"), auth: newAuthenticator(o), metrics: newMetrics(),
 		streams: slots.New(maxStreams), files: make(chan struct{}, maxFiles), closing: make(chan struct{}), held: park.New(), turns: make(queue.Turns, queue.MaxTurns),
-		admission: newAdmission(),
+		budget: budget.New(cmp.Or(o.Memory, memlimit.Capacity())),
 	}
 	a.spec = sync.OnceValues(func() (document, error) { return describe(a) })
 	return a, nil
@@ -132,7 +135,7 @@ func (a *API) handler() http.Handler {
 	monitorapi.MountCalls(r, server{a}, a.o.Services.Monitors)
 	a.deviceRoutes(r)
 	r.Group(func(r chi.Router) {
-		r.Use(a.audit, a.admitCaller)
+		r.Use(a.audit, a.admitCaller, a.metered)
 		r.With(a.viewer).Method(http.MethodGet, "/metrics", promhttp.HandlerFor(
 			prometheus.Gatherers{a.o.Gatherer, a.metrics.registry},
 			promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, MaxRequestsInFlight: 4, Timeout: requestTimeout}))

@@ -57,6 +57,10 @@ func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)
 				if release, err = a.openStream(c); err == nil {
 					defer release()
 				}
+			} else if err == nil {
+				account := a.budget.Open(w, c.sharing())
+				defer account.Close()
+				w, err = account, admitPage(account, r, chi.RouteContext(ctx).RoutePattern())
 			}
 			if c.custom != nil {
 				pages, ctx = c.custom.console(), context.WithValue(ctx, chi.RouteCtxKey, nil)
@@ -98,9 +102,6 @@ func (a *API) mountPages(r chi.Router, reads console.Options) {
 		SignIn: a.auth.signIn, SignOut: a.auth.signOut, SSO: a.auth.sso,
 		Caller: func(r *http.Request) (console.Caller, error) {
 			c, err := who(r)
-			if err == nil {
-				err = a.admitPage(r)
-			}
 			return console.Caller{Name: c.name, Role: c.role, Check: c.check}, err
 		},
 		Actor: admitForm,
@@ -116,7 +117,7 @@ func (a *API) mountPages(r chi.Router, reads console.Options) {
 		Stream: func() (func(), error) { return func() {}, nil }, Closing: a.closing,
 		Logger: a.o.Logger, Version: a.o.Version, Now: a.o.Now,
 	}
-	console.Mount(r.With(withPageSlot), o)
+	console.Mount(r, o)
 }
 
 // minFormKey is how long a key is that was made for a form, at least.

@@ -2,13 +2,11 @@ package httpapi
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"io"
 	"maps"
 	"reflect"
 	"slices"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
@@ -55,25 +53,11 @@ func respellBody(ctx huma.Context, t reflect.Type, extra []string) (refusal erro
 // rewriteBody replaces a request's body. One that is too long or cut off stays, for the framework to refuse.
 func rewriteBody(ctx huma.Context, rewrite func([]byte) []byte) {
 	request, _ := humachi.Unwrap(ctx)
-	op := ctx.Operation()
-	_ = ctx.SetReadDeadline(time.Now().Add(cmp.Or(op.BodyReadTimeout, requestTimeout))) // not every connection has deadlines
-	doc, err := io.ReadAll(io.LimitReader(request.Body, op.MaxBodyBytes))
-	if err != nil || int64(len(doc)) == op.MaxBodyBytes {
+	limit := ctx.Operation().MaxBodyBytes
+	doc, err := io.ReadAll(io.LimitReader(request.Body, limit))
+	if err != nil || int64(len(doc)) == limit {
 		request.Body = io.NopCloser(io.MultiReader(bytes.NewReader(doc), request.Body))
 		return
 	}
-	request.Body = bufferedBody{bytes.NewReader(rewrite(doc)), ctx.SetReadDeadline}
-}
-
-// bufferedBody is a body that has already been read from its connection. The framework still sets a
-// deadline for reading it, which would cancel a request that takes longer.
-type bufferedBody struct {
-	io.Reader
-	setReadDeadline func(time.Time) error
-}
-
-// Close removes that deadline.
-func (b bufferedBody) Close() error {
-	_ = b.setReadDeadline(time.Time{}) // not every connection has deadlines
-	return nil
+	request.Body = io.NopCloser(bytes.NewReader(rewrite(doc)))
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 	"github.com/go-chi/chi/v5"
+
+	"github.com/futago/futago/httpapi/internal/budget"
 )
 
 type deadlineRecorder struct {
@@ -26,7 +28,9 @@ func (r *deadlineRecorder) SetReadDeadline(t time.Time) error {
 // A read deadline that passes after the body has been read cancels the request.
 func TestRewrittenBodyLeavesNoReadDeadline(t *testing.T) {
 	router, w := chi.NewRouter(), &deadlineRecorder{ResponseRecorder: httptest.NewRecorder()}
-	op := huma.Operation{Method: http.MethodPut, Path: "/thing", Middlewares: huma.Middlewares{ignoreReadOnly(nil)}}
+	a := &API{budget: budget.New(1 << 30)}
+	router.Use(a.metered)
+	op := huma.Operation{Method: http.MethodPut, Path: "/thing", Middlewares: huma.Middlewares{a.admitOperation("", nil), ignoreReadOnly(nil)}}
 	type input struct {
 		Body struct {
 			Name string `json:"name"`

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -191,7 +192,8 @@ func register[I, O any](a *API, api huma.API, op huma.Operation, need rest.Need,
 }
 
 // wrap adds what all operations have in common to one and its handler.
-func (a *API) wrap(op *huma.Operation, need rest.Need, output reflect.Type, f handler) handler {
+func (a *API) wrap(op *huma.Operation, route rest.Route, f handler) handler {
+	need := route.Need
 	op.Description = strings.TrimSpace(op.Description + " Requires the role " + string(need.Role) + ".")
 	op.Extensions = map[string]any{roleExtension: string(need.Role)}
 	if access.Grantable(need.Kind) {
@@ -210,11 +212,11 @@ func (a *API) wrap(op *huma.Operation, need rest.Need, output reflect.Type, f ha
 		}
 		next(huma.WithValue(ctx, exchangeKey{}, ctx))
 	}
-	f = withPaging(op, output, withETag(a, op, withRequest(a, op, withAudit(a, op, f))))
+	f = withPaging(op, route.Output, withETag(a, op, withRequest(a, op, withAudit(a, op, f))))
 	if reportsEffect(op) {
 		op.Middlewares = append(op.Middlewares, reportEffect)
 	}
-	op.Middlewares = append(huma.Middlewares{allow, a.admit}, op.Middlewares...)
+	op.Middlewares = slices.Concat(huma.Middlewares{allow, a.admitOperation(op.OperationID, route.Schemas)}, op.Middlewares, huma.Middlewares{a.limitMistakes(route.Schemas)})
 	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
 		ctx, cancel := bounded(ctx, op.Path)
 		defer cancel()

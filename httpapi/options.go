@@ -10,7 +10,7 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-// Options are what New needs. All fields are needed but Join and Now.
+// Options are what New needs. All fields are needed but Join, Now and Memory.
 type Options struct {
 	Services service.Services
 	// Gatherer gives the manager's own metrics to /metrics.
@@ -26,4 +26,6 @@ type Options struct {
 	Logger     *slog.Logger
 	// Now is the manager's clock; [time.Now] when nil.
 	Now func() time.Time
+	// Memory is the manager's, in bytes; that of this process when 0.
+	Memory int64
 }

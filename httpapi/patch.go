@@ -10,6 +10,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
+	"github.com/futago/futago/httpapi/internal/jsoncheck"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
@@ -175,6 +176,12 @@ func (r kindRoutes) patchTarget(ctx context.Context, w write) (mergepatch.Object
 
 // checkBody validates a document as the framework validates the body of a request.
 func (r kindRoutes) checkBody(field string, schema *huma.Schema, doc []byte) error {
+	if len(doc) > jsoncheck.Small {
+		found := jsoncheck.Find(r.api.OpenAPI().Components.Schemas, schema, field, doc)
+		if found.Count > 0 {
+			return fieldProblem(found.First[0].Location, found.First[0].Message)
+		}
+	}
 	var decoded any
 	if err := json.Unmarshal(doc, &decoded); err != nil {
 		return fieldProblem("body", err.Error())

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,6 +14,9 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/validation"
 
+	"github.com/futago/futago/httpapi/internal/jsoncheck"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/errplace"
@@ -31,7 +35,7 @@ type Problem struct {
 	// Leader and LeaderAddress tell where a change must be sent.
 	Leader        futago.MemberID `json:"leader,omitempty" doc:"The manager that accepts changes (code not-leader)."`
 	LeaderAddress string          `json:"leader_address,omitempty" doc:"Its API, host:port."`
-	Errors        []FieldError    `json:"errors,omitempty" doc:"Each wrong field (code invalid)."`
+	Errors        []FieldError    `json:"errors,omitempty" doc:"The first 20 wrong fields (code invalid)."`
 	Fields        []FieldError    `json:"fields,omitempty" doc:"Where the one mistake that detail reports is: its field, and then any field around that. A path may omit its first steps."`
 	Job           futago.JobID    `json:"job,omitempty" doc:"The job of a refused unit that has the mistake."`
 
@@ -174,18 +178,22 @@ func fromHuma(_ huma.Context, _ string, v any) (any, error) {
 	if !ok {
 		return v, nil
 	}
+	details := slices.DeleteFunc(m.Errors, func(e *huma.ErrorDetail) bool { return e == nil })
+	first := details[:min(len(details), jsoncheck.MaxListed)]
+	return invalidRequest(m.Status, m.Detail, jsoncheck.Mistakes{First: first, Count: len(details)}), nil
+}
+
+// invalidRequest lists the first mistakes of a request. Without any, it has the detail.
+func invalidRequest(status int, detail string, mistakes jsoncheck.Mistakes) *Problem {
 	p := &Problem{
-		Title: http.StatusText(m.Status), Status: m.Status, Detail: m.Detail, Code: futago.CodeInvalid,
+		Title: http.StatusText(status), Status: status, Detail: detail, Code: futago.CodeInvalid,
 		Action: "correct the request; /openapi.yaml describes it",
 	}
-	if m.Status >= http.StatusInternalServerError {
+	if status >= http.StatusInternalServerError {
 		p.Code, p.Action = futago.CodeUnavailable, "try again"
 	}
 	var all []string
-	for _, e := range m.Errors {
-		if e == nil {
-			continue
-		}
+	for _, e := range mistakes.First {
 		f := FieldError{Field: e.Location, Message: e.Message}
 		if f.Field == "" {
 			f.Field = "body"
@@ -200,7 +208,11 @@ func fromHuma(_ huma.Context, _ string, v any) (any, error) {
 		p.Detail = strings.Join(all, "; ")
 		p.Fact = wrongFields(p.Errors...)
 	}
-	return p, nil
+	if mistakes.Count > len(all) {
+		p.Fact = inputfact.ManyMistakes.New(mistakes.Count, p.Fact)
+		p.Detail = fact.Statement(p.Fact)
+	}
+	return p
 }
 
 // fieldProblem is a wrong field as the framework reports one.

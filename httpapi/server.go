@@ -42,7 +42,7 @@ func (s server) Wrap(op *huma.Operation, route rest.Route, f handler) handler {
 	if needsFounding(op, route.Mode) {
 		f = s.a.afterFounding(f)
 	}
-	return s.a.wrap(op, route.Need, route.Output, f)
+	return s.a.wrap(op, route, f)
 }
 
 func (s server) AtLeader(ctx huma.Context, next func(huma.Context)) {
@@ -92,9 +92,10 @@ func (s server) Guard(route string, need rest.Need, next http.HandlerFunc) http.
 	}
 }
 
-func (s server) Admit(ctx context.Context, route string) (func(), error) {
-	class := s.a.admission[route]
-	return class.leave, class.enter(ctx, callerOf(ctx))
+func (server) Admit(w http.ResponseWriter, r *http.Request, route string, maxBody int64) error {
+	need := needOf(route)
+	need.MaxBody = maxBody
+	return admit(w, r, need, nil)
 }
 
 func (s server) Relay(ctx context.Context, w http.ResponseWriter, r *http.Request) (bool, error) {

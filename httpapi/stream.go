@@ -20,11 +20,12 @@ import (
 )
 
 // Bounds of live streams. A stream holds no queue: it reads the database from
-// its cursor on, so a slow reader costs a connection and no memory.
+// its cursor on, so a slow reader costs a connection and one chunk.
 const (
 	maxStreams      = 256
 	streamPage      = 100                   // events read at once
-	streamChunk     = 256 << 10             // bytes gathered before they are sent
+	streamPageBytes = 8 << 20               // of the largest page that the store returns
+	streamChunk     = 64 << 10              // bytes gathered before they are sent
 	streamPause     = 50 * time.Millisecond // between two looks at the database
 	streamHeartbeat = 15 * time.Second
 	streamSlow      = 10 * time.Second // to take a page; beyond it the reader is too slow
@@ -287,11 +288,16 @@ func (s *sender) recheck(ctx context.Context) (why string) {
 	return ""
 }
 
-// page reads the next events and sends them; more says that others wait.
+// page puts up to one chunk of the next events into the buffer; more says that others wait.
 func (f *follower) page(ctx context.Context) (more bool, err error) {
+	f.writing = 0
+	release, err := f.api.budget.ForStream(ctx, callerOf(ctx).sharing(), streamPageBytes)
+	if err != nil {
+		return false, err
+	}
+	defer release()
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	f.writing = 0
 	// Whatever is there now and does not match will not match later, so the
 	// next look starts after it.
 	newest, err := f.api.newest(ctx)
@@ -310,6 +316,10 @@ func (f *follower) page(ctx context.Context) (more bool, err error) {
 		}
 	}
 	for i := range p.Events {
+		if f.buf.Len() > streamChunk {
+			f.q.Limit = max(i, 1) // the rest is read again
+			return true, nil
+		}
 		e := &p.Events[i]
 		data, err := json.Marshal(community.Event(f.role, *e))
 		if err != nil {
@@ -317,11 +327,9 @@ func (f *follower) page(ctx context.Context) (more bool, err error) {
 		}
 		fmt.Fprintf(&f.buf, "id: %d\ndata: %s\n\n", e.ID, data)
 		f.cursor = e.ID
-		if f.buf.Len() > streamChunk {
-			if err := f.flush(); err != nil {
-				return false, err
-			}
-		}
+	}
+	if f.buf.Len() < streamChunk/2 {
+		f.q.Limit = min(2*f.q.Limit, streamPage)
 	}
 	if p.Next == 0 {
 		f.cursor = max(f.cursor, newest)

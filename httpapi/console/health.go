@@ -142,9 +142,6 @@ type alertList struct {
 	next   uint64
 }
 
-// maxResolved is how many resolved alerts one page of the history searches and sorts.
-const maxResolved = 1000
-
 // beforeFirstAlert is a cursor that skips no open alert. With a cursor, the manager does not
 // ask every monitor for the status of its nodes.
 const beforeFirstAlert = math.MaxUint64
@@ -155,28 +152,35 @@ func (c *console) readAlerts(ctx context.Context, q alert.Query) (list alertList
 	if q != (alert.Query{}) && !q.Resolved && !q.OwnStatus {
 		q.Cursor = cmp.Or(q.Cursor, beforeFirstAlert)
 	}
-	q.Limit, q.Joined = alert.MaxLive, true
-	if q.Resolved {
-		q.Limit = maxResolved
-	}
+	q.Joined = true
 	x, err := c.o.Services.Nodes.Repository(ctx)
 	if err != nil {
 		return list, err
 	}
-	page, err := reader.Alerts(ctx, q)
-	list = alertList{status: page.Nodes, scopes: page.Scopes, next: page.Next}
 	reasons := sync.OnceValue(func() map[string]string { return c.silenceReasons(ctx) })
-	for i := range page.Alerts {
-		a := &page.Alerts[i]
-		node, registered := x.Node(futago.FacilityID(a.Node))
-		row := alertRowOf(a, registered)
-		row.NodeName = node.Name
-		if row.Silenced && row.Comment == "" {
-			row.Comment = reasons()[a.WithheldBy]
+	for page, err := range alert.Lister(reader.Alerts).Pages(ctx, q) {
+		if err != nil {
+			return list, err
 		}
-		list.rows = append(list.rows, row)
+		if list.status == nil && list.scopes == nil {
+			list.status, list.scopes = page.Nodes, page.Scopes
+		}
+		for i := range page.Alerts {
+			a := &page.Alerts[i]
+			node, registered := x.Node(futago.FacilityID(a.Node))
+			row := alertRowOf(a, registered)
+			row.NodeName = node.Name
+			if row.Silenced && row.Comment == "" {
+				row.Comment = reasons()[a.WithheldBy]
+			}
+			list.rows = append(list.rows, row)
+		}
+		if q.Resolved { // the history is searched and sorted one page at a time
+			list.next = page.Next
+			break
+		}
 	}
-	return list, err
+	return list, nil
 }
 
 // allOpenAlerts shares one reading between live updates. A whole page may follow a change

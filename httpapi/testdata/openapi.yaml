@@ -10231,7 +10231,7 @@ components:
           description: What is wrong, as a sentence.
           type: string
         errors:
-          description: Each wrong field (code invalid).
+          description: The first 20 wrong fields (code invalid).
           items:
             $ref: "#/components/schemas/FieldError"
           type:

@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -13,6 +14,8 @@ const (
 	ownAlerts = 1000
 	// ownMessages is the same for the messages of a channel.
 	ownMessages = 20
+	// memoryShare is the part of the smaller manager's memory that live alerts may take.
+	memoryShare = 6
 )
 
 var overflow = Subject{Source: FromSystem, Name: "too-many-alerts"}
@@ -27,10 +30,12 @@ func holderOf(s Subject, p Priority) share.Holder {
 	return h
 }
 
-// capacity divides MaxLive among the sources.
+// capacity divides MaxLive and the alerts' memory among the sources.
 type capacity struct {
-	pool    share.Pool
+	pool    share.Pool // counts alerts
+	memory  share.Pool // counts their bytes
 	holders map[uint64]share.Holder
+	sizes   map[uint64]int64
 	// alerts has the IDs of each holder, the newest last. It may still have some that have left.
 	alerts map[share.Holder][]uint64
 	// lost counts the alerts that were refused or displaced since the last report.
@@ -40,18 +45,36 @@ type capacity struct {
 }
 
 func newCapacity() capacity {
-	return capacity{pool: share.Pool{Limit: MaxLive, Reserve: ownAlerts}, holders: map[uint64]share.Holder{}, alerts: map[share.Holder][]uint64{}}
+	return capacity{
+		pool: share.Pool{Limit: MaxLive, Reserve: ownAlerts}, memory: share.Pool{Limit: math.MaxInt64, Reserve: ownAlerts * alertBytes},
+		holders: map[uint64]share.Holder{}, sizes: map[uint64]int64{}, alerts: map[share.Holder][]uint64{},
+	}
 }
+
+// SetMemory gives the state the memory of the smaller manager. It limits new alerts, and closes none.
+func (s *State) SetMemory(bytes int64) { s.capacity.memory.Limit = bytes / memoryShare }
 
 // charge counts a live alert at the priority of its problem.
 func (c *capacity) charge(a *Alert) {
 	h := holderOf(a.Subject, a.LastProblem().Priority)
-	if a.Subject == overflow || a.Hold == holdDisplaced || c.holders[a.ID] == h {
+	if a.Subject == overflow || a.Hold == holdDisplaced {
 		return
 	}
-	c.release(a.ID)
-	c.holders[a.ID], c.alerts[h] = h, append(c.alerts[h], a.ID)
-	c.pool.Add(h, 1)
+	if c.holders[a.ID] != h {
+		c.release(a.ID)
+		c.holders[a.ID], c.alerts[h] = h, append(c.alerts[h], a.ID)
+		c.pool.Add(h, 1)
+	}
+	c.weigh(a)
+}
+
+// weigh updates the size of an alert that has been charged.
+func (c *capacity) weigh(a *Alert) {
+	if h, found := c.holders[a.ID]; found {
+		size := a.footprint()
+		c.memory.Add(h, size-c.sizes[a.ID])
+		c.sizes[a.ID] = size
+	}
 }
 
 func (c *capacity) release(id uint64) {
@@ -61,6 +84,8 @@ func (c *capacity) release(id uint64) {
 	}
 	delete(c.holders, id)
 	c.pool.Remove(h, 1)
+	c.memory.Remove(h, c.sizes[id])
+	delete(c.sizes, id)
 	switch held := int(c.pool.Held(h)); {
 	case held == 0:
 		delete(c.alerts, h)
@@ -80,22 +105,62 @@ func (c *capacity) newest(h share.Holder) uint64 {
 	return list[len(list)-1]
 }
 
-// admit reports whether a signal may raise an alert. At the limit, it displaces a less important one.
+// admitBytes decides whether a holder gets so many more bytes.
+func (c *capacity) admitBytes(h share.Holder, size int64) (_ share.Verdict, victim share.Holder) {
+	held := c.memory.Held(h)
+	c.memory.Add(h, size) // so that two equal sources do not displace each other
+	defer c.memory.Remove(h, size)
+	verdict, victim := c.memory.Admit(h)
+	if victim == h && held == 0 {
+		return share.Refused, share.Holder{}
+	}
+	return verdict, victim
+}
+
+// admit reports whether a signal may raise an alert. At a limit, it displaces less important ones.
+// It frees no more than it needs, so alerts that exceed a lowered limit stay open.
 func (s *State) admit(now time.Time, sig Signal) bool {
+	if sig.Subject == overflow {
+		return true
+	}
 	c := &s.capacity
-	verdict, victim := c.pool.Admit(holderOf(sig.Subject, sig.Priority))
-	if verdict == share.Fits || sig.Subject == overflow {
-		return true
+	h, size := holderOf(sig.Subject, sig.Priority), sig.footprint()
+	before := c.memory.Total()
+	verdict, victim := c.pool.Admit(h)
+	if verdict == share.Fits {
+		verdict, victim = c.admitBytes(h, size)
 	}
-	c.lost++
-	if verdict == share.Displaces {
+	if verdict == share.Refused {
+		c.lost++
+		if sig.Source == FromPrometheus {
+			c.refusedPosts++
+		}
+		return false
+	}
+	for verdict == share.Displaces {
+		c.lost++
 		s.displace(s.live[c.newest(victim)], now)
-		return true
+		if before-c.memory.Total() >= size {
+			break
+		}
+		verdict, victim = c.admitBytes(h, size)
 	}
-	if sig.Source == FromPrometheus {
-		c.refusedPosts++
+	return true
+}
+
+// withinMemory returns the signal for an open alert. While the alerts' memory is full, a sender
+// cannot make its alert much larger: the alert then keeps its labels, annotations and detail.
+func (s *State) withinMemory(a *Alert, sig Signal) Signal {
+	const slack = 512
+	full := s.capacity.memory.Total() >= s.capacity.memory.Limit
+	if !full || sig.Source != FromPrometheus {
+		return sig
 	}
-	return false
+	current := Signal{Subject: a.Subject, Message: sig.Message, Detail: a.Detail, Labels: a.Labels, Annotations: a.Annotations}
+	if a.Labels != nil && sig.footprint() > current.footprint()+slack {
+		sig.Detail, sig.Labels, sig.Annotations = a.Detail, a.Labels, a.Annotations
+	}
+	return sig
 }
 
 // displace ends an alert for good. Only the channels that were told of it hear more.
@@ -108,13 +173,26 @@ func (s *State) displace(a *Alert, now time.Time) {
 	s.capacity.release(a.ID)
 }
 
+// largest returns the source that has the most of the limit that is reached, with its number of alerts.
+func (c *capacity) largest() share.Usage {
+	if c.pool.Total() < c.pool.Limit {
+		heaviest := c.memory.Largest().Source
+		for _, u := range c.pool.Top() {
+			if u.Source == heaviest {
+				return u
+			}
+		}
+	}
+	return c.pool.Largest()
+}
+
 // reportOverflow raises too-many-alerts, whose count is that of the alerts which were lost.
 func (s *State) reportOverflow(now time.Time) {
 	c := &s.capacity
 	if c.lost == 0 {
 		return
 	}
-	largest := c.pool.Largest()
+	largest := c.largest()
 	why := alertfact.Overflow.New(c.pool.Total(), largest.Source, largest.Amount)
 	s.signal(now, Signal{Subject: overflow, Priority: Critical, Expire: time.Hour}.Saying(why))
 	s.open[overflow].Count += c.lost - 1

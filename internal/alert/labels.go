@@ -56,6 +56,9 @@ func boundPairs(labels map[string]string, free int) map[string]string {
 			break
 		}
 		value := clip(labels[name], free)
+		if len(value) < len(labels[name]) {
+			value = strings.Clone(value) // or it would keep the whole text in memory
+		}
 		kept[strings.ToValidUTF8(name, "\uFFFD")] = value
 		free -= textSize(value)
 	}

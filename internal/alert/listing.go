@@ -1,10 +1,12 @@
 package alert
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
@@ -139,6 +141,21 @@ func (l *listing) selects(a *Alert) bool {
 	return active && q.overlaps(a) && l.policy.selects(&l.filter, a)
 }
 
+// lacksLabel reports whether the stored text of a posted alert shows that it lacks the query's label.
+func (l *listing) lacksLabel(ctx context.Context, id uint64) (bool, error) {
+	label := l.query.Label
+	mayBeEscaped := func(r rune) bool { return r < ' ' || r > '~' || strings.ContainsRune(`"\<>&`, r) }
+	if label.Value == "" || strings.ContainsFunc(label.Name+label.Value, mayBeEscaped) {
+		return false, nil
+	}
+	doc, err := l.records.Get(ctx, string(Live), DocName(id))
+	if err != nil {
+		return false, err
+	}
+	hasOwnLabels := bytes.Contains(doc, []byte(`"source":"`+FromPrometheus+`"`)) && bytes.Contains(doc, []byte(`"labels":{`))
+	return hasOwnLabels && !bytes.Contains(doc, []byte(`"`+label.Name+`":"`+label.Value+`"`)), nil
+}
+
 // readPage decodes candidates until the page is full. They may have changed since they were found.
 func (l *listing) readPage(ctx context.Context) (Page, error) {
 	limit := cmp.Or(l.query.Limit, defaultLimit)
@@ -148,6 +165,13 @@ func (l *listing) readPage(ctx context.Context) (Page, error) {
 		if len(page.Alerts) == limit {
 			page.Next = l.candidates[i-1].cursor
 			break
+		}
+		lacks, err := l.lacksLabel(ctx, c.id)
+		if err != nil {
+			return page, err
+		}
+		if lacks {
+			continue
 		}
 		shared, err := c.alert(ctx, l.records)
 		if err != nil {

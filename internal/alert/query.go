@@ -30,7 +30,12 @@ type Query struct {
 	OwnStatus bool
 	// Joined leaves out the alerts that another of the same [PartCondition] stands for. It is for the console.
 	Joined bool
+	// Label, if set, lets the list skip alerts that lack it before it decodes them. It may still return some.
+	Label Label
 }
+
+// Label is a label with its value.
+type Label struct{ Name, Value string }
 
 // hasStatus reports whether the page has the status of nodes.
 func (q Query) hasStatus() bool { return !q.Resolved && q.Cursor == 0 }

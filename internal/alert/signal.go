@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"strings"
 	"time"
 
 	"github.com/futago/futago/internal/fact"
@@ -47,6 +48,9 @@ func (s *State) signal(now time.Time, sig Signal) {
 			return
 		}
 	}
+	if a != nil {
+		sig = s.withinMemory(a, sig)
+	}
 	again := sig.Kind == Again
 	if a != nil && sig.Renews {
 		again = s.renew(a, now) || again
@@ -84,14 +88,14 @@ func (s *State) signal(now time.Time, sig Signal) {
 // bounded returns a signal within the limits.
 func (s *State) bounded(sig Signal) Signal {
 	sig.Subject = sig.Clipped()
-	sig.Message = clip(sig.Message, MaxText)
+	sig.Message = strings.Clone(clip(sig.Message, MaxText)) // a part would keep the whole text in memory
 	sig.Fact = fact.Bounded(sig.Fact)
 	sig.Session = clip(sig.Session, maxKey)
 	sig.Labels = boundLabels(sig.Labels)
 	if sig.Source == FromRule {
 		sig.Detail = clip(sig.Detail, MaxText)
 	}
-	sig.Detail = clipStart(sig.Detail, MaxDetail)
+	sig.Detail = strings.Clone(clipStart(sig.Detail, MaxDetail))
 	sig.Unit = clip(sig.Unit, maxKey)
 	sig.Condition = PartCondition(clip(string(sig.Condition), maxKey))
 	valid := sig.Priority.Rank() >= 0 || sig.Priority == Removed || sig.Priority == Info

@@ -286,6 +286,7 @@ func (s *State) index(a *Alert) {
 func (s *State) touch(a *Alert) {
 	s.dirty[a.ID], s.active[a.ID] = true, true
 	s.policy.noteExplainer(a)
+	s.capacity.weigh(a)
 }
 
 // logSignal adds a signal's message to an alert's history, after the state that it has brought.

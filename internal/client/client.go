@@ -169,7 +169,7 @@ func (c *Client) do(ctx context.Context, method, path string, body content, key 
 	if method != http.MethodGet {
 		var o outcome
 		ctx = o.trace(ctx)
-		defer func() { err = c.settle(&o, err) }()
+		defer func() { err = c.settle(&o, isDryRun(path), err) }()
 	}
 	var errs []error
 	for attempt, base := range c.attempts(ctx) {

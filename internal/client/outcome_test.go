@@ -40,6 +40,9 @@ func TestLostReplyIsUnknown(t *testing.T) {
 			if err := cl.Do(t.Context(), c.method, "/", "", nil, nil); futago.CodeOf(err) != c.want {
 				t.Errorf("%+v: got %v", c, err)
 			}
+			if err := cl.Do(t.Context(), c.method, "/?dry_run=true", "", nil, nil); futago.CodeOf(err) != futago.CodeUnavailable {
+				t.Errorf("%+v as a dry run: got %v", c, err)
+			}
 			cl.Close()
 		}
 	}

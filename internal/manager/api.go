@@ -40,6 +40,7 @@ type apiServer struct {
 const (
 	apiHeaderTimeout = 10 * time.Second
 	apiIdleTimeout   = 2 * time.Minute
+	apiStall         = 10 * time.Second // of an HTTP/2 connection, on which no single request can be cut off then
 	apiDrain         = 3 * time.Second
 )
 
@@ -69,7 +70,7 @@ func (m *Manager) listenAPI(ctx context.Context) (_ *apiServer, err error) {
 	a.server = &http.Server{
 		Handler:           api.Handler(), //nolint:contextcheck // requests bring their own
 		ReadHeaderTimeout: apiHeaderTimeout, IdleTimeout: apiIdleTimeout,
-		TLSConfig: serving, ErrorLog: errLog,
+		TLSConfig: serving, ErrorLog: errLog, HTTP2: &http.HTTP2Config{WriteByteTimeout: apiStall},
 	}
 	a.server.RegisterOnShutdown(func() { m.agents.Close() }) // it would wait for their polls
 	a.unix = &http.Server{

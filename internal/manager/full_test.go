@@ -106,7 +106,7 @@ func smallPair(t *testing.T, minFree config.ByteSize) *site {
 func TestManager_DiskNearlyFull(t *testing.T) {
 	s := smallPair(t, 32<<20)
 	s.fill(futago.MemberB, 24<<20)
-	s.stopped(futago.MemberB, futago.CodeStorageFull, "min_free is 32", "at 48 MiB this member resumes automatically")
+	s.stopped(futago.MemberB, futago.CodeStorageFull, "below min_free, 32 MiB", "at 48 MiB this member resumes automatically")
 	st := s.awaitWord(futago.MemberA, futago.RedundancyNoSpare, "manager b does not take part", "min_free")
 	if st.Leader != futago.MemberA {
 		t.Errorf("%q leads", st.Leader)
@@ -141,7 +141,7 @@ func TestWhy_LeadsAgainWithRoom(t *testing.T) {
 	term := s.newest(futago.MemberB).Term
 	up := time.Now()
 	s.fill(futago.MemberB, 24<<20)
-	s.stopped(futago.MemberB, futago.CodeStorageFull, "min_free is 32")
+	s.stopped(futago.MemberB, futago.CodeStorageFull, "below min_free, 32 MiB")
 	down := time.Now()
 	s.free(futago.MemberB)
 	s.leadsFor(futago.MemberB, term, futago.Switch{From: futago.MemberB, Cause: futago.CauseStepped})

@@ -119,7 +119,7 @@ func (j *judgement) vote() bool {
 	v := j.st.ThirdVote
 	switch {
 	case v.Reachable:
-	case v.Kind == rule.Kind, v.CutOff != "":
+	case v.Kind == rule.Kind, v.CutOff != "", fact.Is(v.ProblemFact, clusterfact.VoteUnchecked):
 		j.find(cmp.Or(clusterfact.Beside(v.Problem, v.ProblemFact), fact.Sentence("no running manager has checked")))
 	case v.Kind == futago.ThirdVoteIsolation:
 		j.find(clusterfact.OwnVoteInvalid.New(fact.Sentence(v.Problem)))

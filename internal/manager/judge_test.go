@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/cluster/member"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/recovery/forecast"
 )
@@ -71,6 +72,9 @@ func TestJudge(t *testing.T) {
 		{"standby taken back", func(st *futago.ClusterStatus) { st.ThirdVote.Holders = "a" }, futago.RedundancySurvivesOne, []string{"only manager a has the latest data"}},
 		{"standby behind", func(st *futago.ClusterStatus) { st.Members[1].Lag = caughtUp + 1 }, futago.RedundancySurvivesOne, []string{"4097 entries behind"}},
 		{"standby nearly in step", func(st *futago.ClusterStatus) { st.Members[1].Lag = caughtUp }, futago.RedundancyFull, nil},
+		{"witness not checked", func(st *futago.ClusterStatus) {
+			st.ThirdVote.Reachable, st.ThirdVote.ProblemFact = false, clusterfact.VoteUnchecked.New()
+		}, futago.RedundancyNoSpare, []string{"the third vote was not checked"}},
 		{"witness dead", func(st *futago.ClusterStatus) {
 			st.ThirdVote.Reachable, st.ThirdVote.Problem = false, "time-out"
 		}, futago.RedundancyNoSpare, []string{"witness at https://w:7702 (time-out)"}},

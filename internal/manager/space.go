@@ -51,7 +51,7 @@ func (m *Manager) checkSpace() error {
 		return fmt.Errorf("check free space: %w", err)
 	}
 	if least := uint64(m.cfg.MinFree); free < least && !m.space.rescues(free) {
-		return futago.Errorf(futago.CodeStorageFull, "%s has %d MiB free, min_free is %d", m.dir.Path(), free>>20, least>>20).
+		return futago.Errorf(futago.CodeStorageFull, "the free space of %s is below min_free, %d MiB", m.dir.Path(), least>>20).
 			WithAction("free space on that file system, or run futago purge: at %d MiB this member resumes automatically", (m.resumeAt()+1<<20-1)>>20)
 	}
 	return nil

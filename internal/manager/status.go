@@ -202,7 +202,7 @@ func (m *Manager) thirdVote(st *futago.ClusterStatus, answers map[futago.MemberI
 		}
 	}
 	kind, address := m.registerPlace()
-	return futago.ThirdVoteStatus{Kind: kind, Address: address, Problem: "no running manager has checked"}
+	return futago.ThirdVoteStatus{Kind: kind, Address: address, Problem: "no running manager has checked", ProblemFact: clusterfact.VoteUnchecked.New()}
 }
 
 // recorded are the data directories that the register names, nil for the manager kind.

@@ -3,10 +3,13 @@ package alertapi
 import (
 	"context"
 	"encoding/json"
+	"io"
 	"net/http"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humachi"
+	"github.com/go-chi/chi/v5/middleware"
 
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/alert"
@@ -23,8 +26,8 @@ func amRoutes(r routes) {
 	operation := func(id, method, path string) huma.Operation {
 		return huma.Operation{OperationID: id, Method: method, Path: "/api/v2/" + path, Hidden: true, DefaultStatus: http.StatusOK}
 	}
-	rest.Handle(r, operation("am-list-alerts", http.MethodGet, "alerts"), rest.Reads("alerts"), amAlerts)
-	rest.Handle(r, operation("am-list-groups", http.MethodGet, "alerts/groups"), rest.Reads("alerts"), amGroups)
+	amList(r, operation("am-list-alerts", http.MethodGet, "alerts"), (*amapi.AlertQuery).WriteAlerts)
+	amList(r, operation("am-list-groups", http.MethodGet, "alerts/groups"), (*amapi.AlertQuery).WriteGroups)
 	status := amapi.NewStatus(time.Now())
 	rest.Handle(r, operation("am-status", http.MethodGet, "status"), rest.Reads("alerts"),
 		func(context.Context, service.Alerts, *struct{}) (amReply, error) { return json.Marshal(status) })
@@ -50,13 +53,29 @@ func amReplyOf[T any](v T, err error) (amReply, error) {
 	return json.Marshal(v)
 }
 
-func amAlerts(ctx context.Context, alerts service.Alerts, in *amapi.AlertQuery) (amReply, error) {
-	return amReplyOf(in.Alerts(ctx, alerts.Alerts, time.Now()))
+// amList registers a list of alerts that is written while it is read.
+func amList(r routes, op huma.Operation, write func(*amapi.AlertQuery, context.Context, io.Writer, alert.Lister, time.Time) error) {
+	rest.Register(r.Router, rest.Read, op, rest.Reads("alerts"), func(ctx context.Context, in *amapi.AlertQuery) (*huma.StreamResponse, error) {
+		alerts := r.Caller(ctx).Alerts
+		return &huma.StreamResponse{Body: func(x huma.Context) { //nolint:contextcheck // the handler's context has ended by then
+			request, w := humachi.Unwrap(x)
+			ctx, cancel := context.WithTimeout(x.Context(), amListTimeout)
+			defer cancel()
+			w.Header().Set("Content-Type", "application/json")
+			out := middleware.NewWrapResponseWriter(w, request.ProtoMajor)
+			err := write(in, ctx, out, alerts.Alerts, time.Now())
+			if err != nil && out.Status() != 0 {
+				panic(http.ErrAbortHandler) // so that a part is not taken for the whole
+			}
+			if err != nil {
+				r.Refuse(ctx, w, request, err, http.StatusBadRequest)
+			}
+		}}, nil
+	})
 }
 
-func amGroups(ctx context.Context, alerts service.Alerts, in *amapi.AlertQuery) (amReply, error) {
-	return amReplyOf(in.Groups(ctx, alerts.Alerts, time.Now()))
-}
+// amListTimeout includes the time in which the client reads the list.
+const amListTimeout = 2 * rest.Timeout
 
 type amFilter struct {
 	Filter []string `query:"filter,explode"`

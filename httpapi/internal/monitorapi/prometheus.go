@@ -34,11 +34,9 @@ func MountPrometheus(r chi.Router, server rest.Server) {
 
 func serveQuery(server rest.Server, w http.ResponseWriter, r *http.Request, endpoint timeseries.Endpoint) error {
 	monitors := server.Caller(r.Context()).Monitors
-	leave, err := server.Admit(r.Context(), QueryRoute)
-	if err != nil {
+	if err := server.Admit(w, r, QueryRoute, timeseries.MaxFormBytes); err != nil {
 		return err
 	}
-	defer leave()
 	source, err := monitors.MetricHistory(r.Context())
 	if err == nil {
 		endpoint.Serve(source, w, r)

@@ -7,7 +7,6 @@ import (
 	"io"
 	"mime"
 	"net/http"
-	"time"
 
 	"github.com/go-chi/chi/v5"
 
@@ -86,12 +85,9 @@ func (a receiver) admitBody(ctx context.Context, w http.ResponseWriter, r *http.
 	if err != nil {
 		return err
 	}
-	leave, err := a.Admit(ctx, route)
-	if err != nil {
+	if err := a.Admit(w, r, route, limit); err != nil {
 		return err
 	}
-	defer leave()
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(rest.Timeout)) // every real connection has deadlines
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
 	if _, large := errors.AsType[*http.MaxBytesError](err); large {
 		return futago.Errorf(futago.CodeInvalid, "the body exceeds %d MiB", limit>>20).WithAction("send smaller batches")

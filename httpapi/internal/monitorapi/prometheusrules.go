@@ -26,11 +26,9 @@ func serveRules(server rest.Server, w http.ResponseWriter, r *http.Request) erro
 	if standby {
 		return err
 	}
-	leave, err := server.Admit(ctx, QueryRoute)
-	if err != nil {
+	if err := server.Admit(w, r, QueryRoute, 0); err != nil {
 		return err
 	}
-	defer leave()
 	monitors, err := service.All(ctx, caller.Objects, monitoring.Monitors)
 	if err != nil {
 		return err

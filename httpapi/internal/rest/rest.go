@@ -34,6 +34,8 @@ type Route struct {
 	Need
 	Mode          Mode
 	Input, Output reflect.Type
+	// Schemas has those that its body refers to.
+	Schemas huma.Registry
 }
 
 // Handler serves one operation, with pointers to its input and output. It is not generic, so that
@@ -42,7 +44,7 @@ type Handler = func(ctx context.Context, in reflect.Value) (reflect.Value, error
 
 // Register adds an operation. Its need is checked before the request is read.
 func Register[I, O any](r Router, mode Mode, op huma.Operation, need Need, f func(context.Context, *I) (*O, error)) {
-	route := Route{need, mode, reflect.TypeFor[I](), reflect.TypeFor[O]()}
+	route := Route{need, mode, reflect.TypeFor[I](), reflect.TypeFor[O](), r.API.OpenAPI().Components.Schemas}
 	serve := r.Wrap(&op, route, func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
 		input, _ := reflect.TypeAssert[*I](in)
 		out, err := f(ctx, input)

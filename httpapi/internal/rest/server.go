@@ -41,8 +41,8 @@ type Server interface {
 
 	// Guard admits the callers of a route. Only its refusals are audited.
 	Guard(route string, need Need, next http.HandlerFunc) http.HandlerFunc
-	// Admit takes one of the route's slots.
-	Admit(ctx context.Context, route string) (leave func(), err error)
+	// Admit receives a body of up to maxBody bytes, and reserves memory until the request ends.
+	Admit(w http.ResponseWriter, r *http.Request, route string, maxBody int64) error
 	// Relay sends a request to the leader, and reports whether that is another manager.
 	Relay(ctx context.Context, w http.ResponseWriter, r *http.Request) (standby bool, err error)
 	// RelayForm sends a form to the leader, and reports whether that has answered.

@@ -70,3 +70,6 @@ func (s *Pool) Status(name string) futago.QueueStatus {
 	}
 	return st
 }
+
+// Source names who competes with other callers.
+func (c Caller) Source() string { return holderOf(c).Source }

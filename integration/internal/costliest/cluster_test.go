@@ -55,55 +55,55 @@ func must(tb testing.TB, err error) {
 	}
 }
 
-func await(t *testing.T, what string, done func() bool) {
-	t.Helper()
+func await(tb testing.TB, what string, done func() bool) {
+	tb.Helper()
 	for end := time.Now().Add(time.Minute); !done(); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("timed out waiting for %s", what)
+			tb.Fatalf("timed out waiting for %s", what)
 		}
 	}
 }
 
-func start(t *testing.T, adjust ...func(*config.Config)) *cluster {
-	t.Helper()
-	bin := rig.Binary(t)
+func start(tb testing.TB, adjust ...func(*config.Config)) *cluster {
+	tb.Helper()
+	bin := rig.Binary(tb)
 	if os.Geteuid() != 0 {
-		t.Skip("needs root or user namespaces")
+		tb.Skip("needs root or user namespaces")
 	}
 	dir, err := os.MkdirTemp("", "costliest") //nolint:usetesting // the path of a socket must be short
-	must(t, err)
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	writeConfig(t, dir, "a", "127.0.0.11", adjust)
-	writeConfig(t, dir, "b", "127.0.0.12", adjust)
-	must(t, os.Symlink("/bin/true", filepath.Join(dir, "fence_true"))) // a failing device would lower the redundancy
+	must(tb, err)
+	tb.Cleanup(func() { _ = os.RemoveAll(dir) })
+	writeConfig(tb, dir, "a", "127.0.0.11", adjust)
+	writeConfig(tb, dir, "b", "127.0.0.12", adjust)
+	must(tb, os.Symlink("/bin/true", filepath.Join(dir, "fence_true"))) // a failing device would lower the redundancy
 	out, err := os.Create(filepath.Join(dir, "out"))
-	must(t, err)
+	must(tb, err)
 	defer out.Close()
 	demo := exec.CommandContext(context.Background(), "sh", "-c", `ip link set lo up && ulimit -d 1048576 && unset GOGC && PATH=$1:$PATH exec "$0" demo --rate 0 --data "$1"`, bin, dir)
 	demo.Stdout, demo.Stderr, demo.SysProcAttr = out, out, &unix.SysProcAttr{Cloneflags: unix.CLONE_NEWNET}
-	must(t, demo.Start())
+	must(tb, demo.Start())
 	c, memoryEvents := &cluster{dir: dir, demo: demo.Process.Pid}, oomCounters()
-	t.Cleanup(func() {
-		if t.Failed() {
-			c.explain(t, memoryEvents)
+	tb.Cleanup(func() {
+		if tb.Failed() {
+			c.explain(tb, memoryEvents)
 		}
 		_ = demo.Process.Signal(os.Interrupt)
 		_ = demo.Wait()
 	})
-	await(t, "the demo", func() bool {
+	await(tb, "the demo", func() bool {
 		text, _ := os.ReadFile(out.Name())
 		return strings.Contains(string(text), "More to try")
 	})
-	c.syslog = c.dialSyslog(t, "127.0.0.1")
-	c.connect(t, "a")
-	c.connect(t, string(c.status(t).Leader))
-	c.prepare(t)
+	c.syslog = c.dialSyslog(tb, "127.0.0.1")
+	c.connect(tb, "a")
+	c.connect(tb, string(c.status(tb).Leader))
+	c.prepare(tb)
 	return c
 }
 
 // writeConfig gives a manager the default timing, where the demo would choose the fastest.
-func writeConfig(t *testing.T, dir, member, host string, adjust []func(*config.Config)) {
-	t.Helper()
+func writeConfig(tb testing.TB, dir, member, host string, adjust []func(*config.Config)) {
+	tb.Helper()
 	c := config.Default()
 	c.DataDir, c.APIListen, c.ClusterListen, c.MinFree = filepath.Join(dir, member), host+":7700", host+":7701", 64<<20
 	c.Controller.Listen, c.Controller.User = host+":7704", ""
@@ -114,16 +114,16 @@ func writeConfig(t *testing.T, dir, member, host string, adjust []func(*config.C
 		f(&c)
 	}
 	text, err := toml.Marshal(c)
-	must(t, err)
-	must(t, os.WriteFile(c.DataDir+".toml", text, 0o600))
+	must(tb, err)
+	must(tb, os.WriteFile(c.DataDir+".toml", text, 0o600))
 }
 
-func (c *cluster) connect(t *testing.T, member string) {
-	t.Helper()
+func (c *cluster) connect(tb testing.TB, member string) {
+	tb.Helper()
 	var err error
 	c.Client, err = client.New(client.Config{Socket: filepath.Join(c.dir, member, manager.SocketName), Timeout: time.Minute})
-	must(t, err)
-	t.Cleanup(c.Close)
+	must(tb, err)
+	tb.Cleanup(c.Close)
 }
 
 // dial connects from an address within the cluster's network namespace.
@@ -146,20 +146,20 @@ func (c *cluster) dial(ctx context.Context, from net.Addr, to string) (conn net.
 }
 
 // dialSyslog opens a UDP socket from a loopback address to each manager.
-func (c *cluster) dialSyslog(t *testing.T, from string) (conns []net.Conn) {
-	t.Helper()
+func (c *cluster) dialSyslog(tb testing.TB, from string) (conns []net.Conn) {
+	tb.Helper()
 	for _, to := range []string{"127.0.0.11:5514", "127.0.0.12:5514"} {
-		conn, err := c.dial(t.Context(), &net.UDPAddr{IP: net.ParseIP(from)}, to)
-		must(t, err)
-		t.Cleanup(func() { _ = conn.Close() })
+		conn, err := c.dial(tb.Context(), &net.UDPAddr{IP: net.ParseIP(from)}, to)
+		must(tb, err)
+		tb.Cleanup(func() { _ = conn.Close() })
 		conns = append(conns, conn)
 	}
 	return conns
 }
 
 // prepare creates what the seeds refer to, and a rule and route for probes. The rule comes last.
-func (c *cluster) prepare(t *testing.T) {
-	t.Helper()
+func (c *cluster) prepare(tb testing.TB) {
+	tb.Helper()
 	var ids, nodes []string
 	for i := range fleetSize {
 		ids = append(ids, fmt.Sprintf(`"n%d"`, i))
@@ -169,28 +169,28 @@ func (c *cluster) prepare(t *testing.T) {
 		}
 	}
 	fleet := "[" + strings.Join(ids, ",") + "]"
-	c.certificate, c.bundle = bundle(t, 1), bundle(t, 220<<10)
-	c.placeholders = strings.NewReplacer("FLEET", fleet, "DIRECTORY", strconv.Quote(c.dir), "ZONES", zones(t))
+	c.certificate, c.bundle = bundle(tb, 1), bundle(tb, 220<<10)
+	c.placeholders = strings.NewReplacer("FLEET", fleet, "DIRECTORY", strconv.Quote(c.dir), "ZONES", zones(tb))
 	for _, r := range [][3]string{
 		{"PUT", "repository", `{"nodes":[` + strings.Join(nodes, ",") + `],"scopes":[{"id":"fleet","nodes":` + fleet + `}]}`},
 		{"POST", "jobs", `[{"id":"unit","jobs":[{"id":"j","approval":{"question":"q"}}]}]`},
 		{"POST", "rules", `[{"name":"probe","order":1000000,"event":{"pattern":"unrelated trap (?P<key>\\S+)"}}]`},
 		{"POST", "routes", `[{"name":"mail","alerts":["probe"],"channels":["mailbox"],"group_wait":"0s"}]`},
 	} {
-		must(t, c.Upload(t.Context(), r[0], "/api/v1/"+r[1], "", "application/json", []byte(r[2]), nil))
+		must(tb, c.Upload(tb.Context(), r[0], "/api/v1/"+r[1], "", "application/json", []byte(r[2]), nil))
 	}
 }
 
 // bundle returns certificates of at least so many bytes, as a JSON string.
-func bundle(t *testing.T, size int) []byte {
-	t.Helper()
+func bundle(tb testing.TB, size int) []byte {
+	tb.Helper()
 	public, key, err := ed25519.GenerateKey(rand.Reader)
-	must(t, err)
+	must(tb, err)
 	var text []byte
 	for i := int64(1); len(text) < size; i++ {
 		template := &x509.Certificate{SerialNumber: big.NewInt(i), IsCA: true, BasicConstraintsValid: true}
 		der, err := x509.CreateCertificate(rand.Reader, template, template, public, key)
-		must(t, err)
+		must(tb, err)
 		text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})...)
 	}
 	quoted, _ := json.Marshal(string(text))
@@ -198,25 +198,25 @@ func bundle(t *testing.T, size int) []byte {
 }
 
 // zones returns an archive of many time zones, as a JSON string.
-func zones(t *testing.T) string {
-	t.Helper()
+func zones(tb testing.TB) string {
+	tb.Helper()
 	var buf bytes.Buffer
 	archive := zip.NewWriter(&buf)
 	for i := range 600 {
 		w, err := archive.Create(fmt.Sprint("Zone/Z", i))
-		must(t, err)
+		must(tb, err)
 		_, err = fmt.Fprint(w, "TZif", strings.Repeat("\x00", 35), "\x01\x00\x00\x00\x04\x00\x00\x00\x00\x00\x00UTC\x00")
-		must(t, err)
+		must(tb, err)
 	}
-	must(t, archive.Close())
+	must(tb, archive.Close())
 	quoted, _ := json.Marshal(buf.Bytes())
 	return string(quoted)
 }
 
-func (c *cluster) status(t *testing.T) futago.ClusterStatus {
-	t.Helper()
-	s, err := c.Status(t.Context())
-	must(t, err)
+func (c *cluster) status(tb testing.TB) futago.ClusterStatus {
+	tb.Helper()
+	s, err := c.Status(tb.Context())
+	must(tb, err)
 	return s
 }
 

@@ -33,22 +33,22 @@ func oomCounters() string {
 }
 
 // explain logs what is known about managers that have exited. oomBefore is from the start of the test.
-func (c *cluster) explain(t *testing.T, oomBefore string) {
-	t.Helper()
-	t.Logf("OOM counters before: %s\nand now: %s", oomBefore, oomCounters())
+func (c *cluster) explain(tb testing.TB, oomBefore string) {
+	tb.Helper()
+	tb.Logf("OOM counters before: %s\nand now: %s", oomBefore, oomCounters())
 	if c.Client != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 		defer cancel()
 		st, err := c.Status(ctx)
-		t.Logf("the leader is %q; error: %v", st.Leader, err)
+		tb.Logf("the leader is %q; error: %v", st.Leader, err)
 		for _, m := range st.Members {
-			t.Logf("manager %s: %+v; %s", m.Member, m.Local.Host.Process, c.peak(m.Member))
+			tb.Logf("manager %s: %+v; %s", m.Member, m.Local.Host.Process, c.peak(m.Member))
 		}
 	}
 	for _, name := range []string{"manager-a.log", "manager-b.log"} {
 		text, _ := os.ReadFile(filepath.Join(c.dir, name))
 		lines := trouble.FindAll(text, -1)
-		t.Logf("%s: %s\n%s", name, bytes.Join(lines[max(0, len(lines)-20):], []byte("\n")), crash.Find(text))
+		tb.Logf("%s: %s\n%s", name, bytes.Join(lines[max(0, len(lines)-20):], []byte("\n")), crash.Find(text))
 	}
 }
 

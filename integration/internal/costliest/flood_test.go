@@ -14,12 +14,14 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/klauspost/compress/snappy"
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
@@ -47,24 +49,24 @@ func (c *cluster) put(t *testing.T, method, path, body string) {
 	must(t, c.Upload(t.Context(), method, "/api/v1/"+path, "", "application/json", []byte(body), nil))
 }
 
-func (c *cluster) awaitText(t *testing.T, path string, params url.Values, want string) {
-	t.Helper()
+func (c *cluster) awaitText(tb testing.TB, path string, params url.Values, want string) {
+	tb.Helper()
 	var reply json.RawMessage
 	defer func() {
 		if !strings.Contains(string(reply), want) {
-			t.Logf("the last reply: %.3000s", reply)
+			tb.Logf("the last reply: %.3000s", reply)
 		}
 	}()
-	await(t, want+" at "+path, func() bool {
+	await(tb, want+" at "+path, func() bool {
 		time.Sleep(200 * time.Millisecond)
-		return c.Get(t.Context(), path, params, &reply) == nil && strings.Contains(string(reply), want)
+		return c.Get(tb.Context(), path, params, &reply) == nil && strings.Contains(string(reply), want)
 	})
 }
 
 // awaitAlert waits until a built-in alert is open and has a text.
-func (c *cluster) awaitAlert(t *testing.T, name, want string) {
-	t.Helper()
-	c.awaitText(t, "/api/v1/alerts", url.Values{"name": {name}}, want)
+func (c *cluster) awaitAlert(tb testing.TB, name, want string) {
+	tb.Helper()
+	c.awaitText(tb, "/api/v1/alerts", url.Values{"name": {name}}, want)
 }
 
 // TestFloods has one source reach each shared limit, and keeps them all full. The alert about each
@@ -80,7 +82,8 @@ func TestFloods(t *testing.T) {
 	}
 	c.put(t, "PUT", "rules/probe", `{"name":"probe","order":1000000,"priority":"critical","event":{"pattern":"unrelated trap (?P<key>\\S+)"}}`)
 	step("outbox", c.floodOutbox)
-	step("alerts", c.floodAlerts)
+	step("alerts", func(t *testing.T) { c.floodAlerts(t) })
+	step("lists", func(t *testing.T) { c.listAlerts(t) })
 	step("runs", c.floodRuns)
 	step("series", c.floodSeries)
 	step("reads", c.floodReads)
@@ -174,11 +177,48 @@ func (c *cluster) floodOutbox(t *testing.T) {
 	c.awaitAlert(t, "too-many-messages", "prometheus has the most")
 }
 
-func (c *cluster) floodAlerts(t *testing.T) {
-	for from := 0; from < 52_000; from += 2000 {
-		_ = c.postAlerts(t, "noise", "info", from, 2000) // the last are refused
+// floodAlerts posts alerts of the largest size until they are refused.
+func (c *cluster) floodAlerts(tb testing.TB) {
+	tb.Helper()
+	const batch = 500
+	labels := ""
+	for i := range 10 {
+		labels += fmt.Sprintf(`,"l%d":%q`, i, strings.Repeat("x", alert.MaxLabelBytes/10-20))
 	}
-	c.awaitAlert(t, "too-many-alerts", "prometheus has the most")
+	alerts, end := make([]string, batch), time.Now().Add(time.Hour).Format(time.RFC3339)
+	for from := 0; from <= alert.MaxLive; from += batch {
+		for i := range alerts {
+			alerts[i] = fmt.Sprintf(`{"labels":{"alertname":"noise%d","severity":"info","id":"%d"%s},"annotations":{"summary":%q},"endsAt":%q}`,
+				i%lanes, from+i, labels, strings.Repeat("y", alert.MaxText), end)
+		}
+		if c.Upload(tb.Context(), "POST", "/api/v2/alerts", "", "application/json", []byte("["+strings.Join(alerts, ",")+"]"), nil) != nil {
+			tb.Logf("alerts were refused after %d", from)
+			break
+		}
+	}
+	c.awaitAlert(tb, "too-many-alerts", "prometheus has the most")
+}
+
+// listAlerts has twenty clients ask for all alerts at once. Those that find no memory get 503.
+func (c *cluster) listAlerts(tb testing.TB) {
+	tb.Helper()
+	var clients sync.WaitGroup
+	var served atomic.Int32
+	for range 20 {
+		clients.Go(func() {
+			var list []struct{}
+			err := c.Get(tb.Context(), "/api/v2/alerts", nil, &list)
+			if err == nil && len(list) > 10_000 {
+				served.Add(1)
+			} else if !strings.HasPrefix(fmt.Sprint(err), "503 ") { // an error of this API has no code
+				tb.Errorf("got %d alerts, %v", len(list), err)
+			}
+		})
+	}
+	clients.Wait()
+	if served.Load() == 0 {
+		tb.Error("no client got the list")
+	}
 }
 
 // wideUnit has jobs with a run on each node of the fleet. They wait, because no agent serves it.
@@ -187,7 +227,7 @@ func wideUnit(id string, count int) string {
 	for i := range jobs {
 		jobs[i] = fmt.Sprintf(`{"id":"j%d","on":"fleet","nodes":"failover","start_within":"1h","run":{"command":"true"}}`, i)
 	}
-	return fmt.Sprintf(`{"id":%q,"jobs":[%s]}`, id, strings.Join(jobs, ","))
+	return fmt.Sprintf(`{"id":%q,"parallel":true,"jobs":[%s]}`, id, strings.Join(jobs, ","))
 }
 
 // startListed starts a session, and returns its JSON once each job has its runs or was refused.

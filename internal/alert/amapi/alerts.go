@@ -1,9 +1,13 @@
 package amapi
 
 import (
+	"bufio"
 	"context"
+	"encoding/json"
 	"fmt"
+	"io"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -48,32 +52,81 @@ type AlertQuery struct {
 	Muted bool `query:"muted"`
 }
 
-// Lister returns a page of Futago's alerts, with all their labels.
-type Lister func(context.Context, alert.Query) (alert.Page, error)
-
-// Alerts returns the open alerts that the query selects.
-func (q *AlertQuery) Alerts(ctx context.Context, list Lister, now time.Time) ([]Alert, error) {
+// each calls f with the open alerts that the query selects, while it reads them.
+func (q *AlertQuery) each(ctx context.Context, list alert.Lister, now time.Time, f func(*Alert) error) error {
 	filter, err := parseFilter(q.Filter)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	receiver := alert.NewCondition(alert.OpMatch, q.Receiver)
 	if err := (alert.Matchers{"receiver": receiver}).Validate("query"); err != nil {
-		return nil, err
+		return err
 	}
-	page, err := list(ctx, alert.Query{Limit: 2 * alert.MaxLive})
 	var m alert.Matcher
-	found := []Alert{}
-	for i := 0; i < len(page.Alerts) && err == nil; i++ {
-		a := alertOf(&page.Alerts[i], now)
-		differs := slices.ContainsFunc(filter, func(f alert.Match) bool { return !m.Holds(f.Condition, a.Labels[f.Label]) })
-		received := q.Receiver == "" || slices.ContainsFunc(a.Receivers, func(r Receiver) bool { return m.Holds(receiver, r.Name) })
-		if !differs && received && q.shows(a.Status) {
-			found = append(found, a)
+	for page, err := range list.Pages(ctx, alert.Query{Cursor: math.MaxUint64, Label: requiredLabel(filter)}) {
+		if err != nil {
+			return err
 		}
-		err = ctx.Err()
+		for i := range page.Alerts {
+			labels := labelsOf(&page.Alerts[i])
+			if slices.ContainsFunc(filter, func(f alert.Match) bool { return !m.Holds(f.Condition, labels[f.Label]) }) {
+				continue
+			}
+			a := alertOf(&page.Alerts[i], now)
+			received := q.Receiver == "" || slices.ContainsFunc(a.Receivers, func(r Receiver) bool { return m.Holds(receiver, r.Name) })
+			if !received || !q.shows(a.Status) {
+				continue
+			}
+			if err := f(&a); err != nil {
+				return err
+			}
+		}
 	}
-	return found, err
+	return nil
+}
+
+// requiredLabel returns a label without which no alert passes a filter, if there is one.
+func requiredLabel(filter []alert.Match) alert.Label {
+	for _, f := range filter {
+		op, value := f.Condition.Parts()
+		if op == alert.OpEqual && value != "" {
+			return alert.Label{Name: f.Label, Value: value}
+		}
+	}
+	return alert.Label{}
+}
+
+// WriteAlerts writes the open alerts that the query selects as a JSON array, while it reads them.
+// It refuses a wrong query before it writes.
+func (q *AlertQuery) WriteAlerts(ctx context.Context, w io.Writer, list alert.Lister, now time.Time) error {
+	out := bufio.NewWriterSize(w, chunkBytes)
+	_ = out.WriteByte('[') // the writer keeps its first error
+	separator := ""
+	err := q.each(ctx, list, now, func(a *Alert) error {
+		doc, err := json.Marshal(a)
+		if err != nil {
+			return err
+		}
+		_, _ = out.WriteString(separator)
+		separator = ","
+		_, err = out.Write(doc)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	_, _ = out.WriteString("]\n")
+	return out.Flush()
+}
+
+// chunkBytes is how much of a list is gathered before it is sent.
+const chunkBytes = 32 << 10
+
+func labelsOf(a *alert.Alert) map[string]string {
+	if a.Labels == nil { // the reader's role does not see the node's variables
+		return map[string]string{alert.LabelName: a.Name}
+	}
+	return a.Labels
 }
 
 func (q *AlertQuery) shows(s AlertStatus) bool {
@@ -91,15 +144,12 @@ const openLife = 5 * time.Minute
 
 func alertOf(a *alert.Alert, now time.Time) Alert {
 	out := Alert{
-		Labels: a.Labels, Annotations: map[string]string{"summary": a.Message, "futago_alert": fmt.Sprint(a.ID)},
+		Labels: labelsOf(a), Annotations: map[string]string{"summary": a.Message, "futago_alert": fmt.Sprint(a.ID)},
 		Fingerprint: fmt.Sprintf("%016x", a.ID), Receivers: []Receiver{},
 		StartsAt: a.Since, UpdatedAt: a.ChangedAt, EndsAt: a.ExpiresAt,
 		Status: AlertStatus{State: "active", SilencedBy: []string{}, InhibitedBy: []string{}},
 	}
 	maps.Copy(out.Annotations, a.Annotations)
-	if out.Labels == nil { // the reader's role does not see the node's variables
-		out.Labels = map[string]string{alert.LabelName: a.Name}
-	}
 	if out.EndsAt.IsZero() {
 		out.EndsAt = now.Add(openLife)
 	}

@@ -1,8 +1,12 @@
 package amapi
 
 import (
+	"bufio"
+	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
+	"io"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
@@ -10,26 +14,36 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// Group is the open alerts of one name and receiver.
-type Group struct {
-	Labels   map[string]string `json:"labels"`
-	Receiver Receiver          `json:"receiver"`
-	Alerts   []*Alert          `json:"alerts"`
+// groupKey names the open alerts of one name and receiver.
+type groupKey struct {
+	Labels struct {
+		Name string `json:"alertname"`
+	} `json:"labels"`
+	Receiver Receiver `json:"receiver"`
 }
 
-// maxGrouped limits the entries of all groups, because an alert has one for each receiver.
-const maxGrouped = 2 * alert.MaxLive
+// Limits of all groups together. An alert has an entry for each receiver.
+const (
+	maxGrouped      = 2 * alert.MaxLive
+	maxGroupedBytes = 32 << 20
+)
 
-// Groups returns the alerts that the query selects, by receiver and name. Those that no channel has get the receiver "".
-func (q *AlertQuery) Groups(ctx context.Context, list Lister, now time.Time) ([]*Group, error) {
-	alerts, err := q.Alerts(ctx, list, now)
-	if err != nil {
-		return nil, err
-	}
+// WriteGroups writes the alerts that the query selects as JSON, by receiver and name. Those that no
+// channel has get the receiver "". It refuses a wrong query, or too many alerts, before it writes.
+func (q *AlertQuery) WriteGroups(ctx context.Context, w io.Writer, list alert.Lister, now time.Time) error {
 	var m alert.Matcher
+	var order []groupKey
 	wanted := alert.NewCondition(alert.OpMatch, cmp.Or(q.Receiver, ".*"))
-	groups, known, entries := []*Group{}, map[[2]string]*Group{}, 0
-	for i, a := range alerts {
+	groups, entries, size := map[groupKey][][]byte{}, 0, 0
+	err := q.each(ctx, list, now, func(a *Alert) error {
+		doc, err := json.Marshal(a)
+		if err != nil {
+			return err
+		}
+		size += len(doc)
+		if entries > maxGrouped || size > maxGroupedBytes {
+			return inputfact.ListTooLong.Error(futago.CodeInvalid, min(entries, maxGrouped))
+		}
 		if len(a.Receivers) == 0 {
 			a.Receivers = []Receiver{{}}
 		}
@@ -37,18 +51,40 @@ func (q *AlertQuery) Groups(ctx context.Context, list Lister, now time.Time) ([]
 			if !m.Holds(wanted, r.Name) {
 				continue
 			}
-			name := a.Labels[alert.LabelName]
-			key := [2]string{r.Name, name}
-			if known[key] == nil {
-				known[key] = &Group{Labels: map[string]string{alert.LabelName: name}, Receiver: r}
-				groups = append(groups, known[key])
+			key := groupKey{Receiver: r}
+			key.Labels.Name = a.Labels[alert.LabelName]
+			if groups[key] == nil {
+				order = append(order, key)
 			}
-			known[key].Alerts = append(known[key].Alerts, &alerts[i])
+			groups[key] = append(groups[key], doc)
 			entries++
 		}
-		if entries > maxGrouped {
-			return nil, inputfact.ListTooLong.Error(futago.CodeInvalid, maxGrouped)
-		}
+		return nil
+	})
+	if err != nil {
+		return err
 	}
-	return groups, nil
+	return writeGroups(w, order, groups)
+}
+
+// writeGroups writes groups of encoded alerts without copying them into one text.
+func writeGroups(w io.Writer, order []groupKey, groups map[groupKey][][]byte) error {
+	out := bufio.NewWriterSize(w, chunkBytes)
+	_ = out.WriteByte('[') // the writer keeps its first error
+	for i, key := range order {
+		if i > 0 {
+			_ = out.WriteByte(',')
+		}
+		head, _ := json.Marshal(key) // strings always encode
+		_, _ = out.Write(bytes.TrimSuffix(head, []byte("}")))
+		separator := `,"alerts":[`
+		for _, doc := range groups[key] {
+			_, _ = out.WriteString(separator)
+			_, _ = out.Write(doc)
+			separator = ","
+		}
+		_, _ = out.WriteString("]}")
+	}
+	_, _ = out.WriteString("]\n")
+	return out.Flush()
 }

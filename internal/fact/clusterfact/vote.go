@@ -11,6 +11,11 @@ var (
 		Japanese:       "第三の票が応答しません",
 		JapaneseAdvice: "{address} のウィットネスを確認してください（{cause}）",
 	})
+	VoteUnchecked = fact.Declare(fact.Kind{
+		Code:     "vote-unchecked",
+		English:  "the third vote was not checked, because no manager is running",
+		Japanese: "稼働中のマネージャがないため、第三の票は確認されていません",
+	})
 	VoteBlocked = fact.Declare(fact.Kind{
 		Code: "vote-blocked", Params: "member address cause",
 		English:        "the third vote does not answer manager {member}, so that manager could not continue alone",

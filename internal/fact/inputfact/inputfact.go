@@ -26,6 +26,13 @@ var (
 		English:  "{field}: {cause}",
 		Japanese: "{field}: {cause}",
 	})
+	ManyMistakes = fact.Declare(fact.Kind{
+		Code: "many-mistakes", Params: "count cause",
+		English:        "the request has {count} mistakes, and these are the first: {cause}",
+		Advice:         "correct the request; /openapi.yaml describes it",
+		Japanese:       "リクエストに {count} 件の誤りがあります。最初の誤り: {cause}",
+		JapaneseAdvice: "リクエストを修正してください。形式は /openapi.yaml にあります",
+	})
 	WrongFields = fact.Declare(fact.Kind{
 		Code: "wrong-fields", Params: "fields",
 		English:        "{;fields}",

@@ -61,7 +61,7 @@ func (p prometheusReceiver) Post(ctx context.Context, sender string, list []prom
 		}
 	}
 	if p.Alerts.RefusedPosts.Load() != refused {
-		return futago.Errorf(futago.CodeUnavailable, "%d alerts are open, so new ones are dropped", alert.MaxLive).WithAction("see futago alert")
+		return futago.Errorf(futago.CodeUnavailable, "the limit of open alerts is reached, so new ones are dropped").WithAction("see futago alert")
 	}
 	return nil
 }

@@ -23,7 +23,8 @@ import (
 )
 
 const (
-	maxFormBytes = 1 << 20
+	// MaxFormBytes limits the body of a query.
+	MaxFormBytes = 1 << 20
 	maxSelectors = 20
 	// languageVersion is the Prometheus release whose engine is built in.
 	languageVersion = "3.16.0"
@@ -48,9 +49,9 @@ func constant(data string) Endpoint {
 
 // Serve answers a request, and reports errors in the format of Prometheus's API.
 func (e Endpoint) Serve(s Source, w http.ResponseWriter, r *http.Request) {
-	r.Body = http.MaxBytesReader(w, r.Body, maxFormBytes)
+	r.Body = http.MaxBytesReader(w, r.Body, MaxFormBytes)
 	if err := r.ParseForm(); err != nil {
-		WriteError(w, futago.Errorf(futago.CodeInvalid, "the form is malformed or longer than %d bytes", maxFormBytes))
+		WriteError(w, futago.Errorf(futago.CodeInvalid, "the form is malformed or longer than %d bytes", MaxFormBytes))
 		return
 	}
 	timeout, err := durationOf(r.Form, "timeout", maxQueryTime)

@@ -1,6 +1,7 @@
 package promalert
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -65,12 +66,9 @@ func (t *lenientTime) UnmarshalText(text []byte) error {
 // ParsePosted reads the body of a request. As Alertmanager does, it returns the valid alerts
 // even if it returns an error about others.
 func ParsePosted(body []byte) (valid []Posted, err error) {
-	var list []Posted
-	if err := json.Unmarshal(body, &list); err != nil {
-		return nil, futago.Errorf(futago.CodeInvalid, "the body is not a JSON array of alerts: %.200s", err)
-	}
-	if len(list) > MaxPosted {
-		return nil, futago.Errorf(futago.CodeInvalid, "the request has %d alerts; the limit is %d", len(list), MaxPosted)
+	list, err := decodePosted(body)
+	if err != nil {
+		return nil, err
 	}
 	for i, p := range list {
 		switch name := p.Labels[labelAlertName]; {
@@ -83,6 +81,32 @@ func ParsePosted(body []byte) (valid []Posted, err error) {
 		}
 	}
 	return valid, err
+}
+
+// decodePosted stops at the first alert beyond MaxPosted.
+func decodePosted(body []byte) (list []Posted, _ error) {
+	malformed := func(err error) error {
+		return futago.Errorf(futago.CodeInvalid, "the body is not a JSON array of alerts: %.200s", err)
+	}
+	d := json.NewDecoder(bytes.NewReader(body))
+	first, _ := d.Token()
+	if first != json.Delim('[') || !json.Valid(body) {
+		if err := json.Unmarshal(body, &list); err != nil { // it decodes nothing, but has the reason
+			return nil, malformed(err)
+		}
+		return nil, nil
+	}
+	for d.More() {
+		if len(list) == MaxPosted {
+			return nil, futago.Errorf(futago.CodeInvalid, "the request has more than %d alerts", MaxPosted)
+		}
+		var p Posted
+		if err := d.Decode(&p); err != nil {
+			return nil, malformed(err)
+		}
+		list = append(list, p)
+	}
+	return list, nil
 }
 
 // Signal returns the state of the alert. One that is not posted again expires at its end.

@@ -82,3 +82,13 @@ func TestKeyOf_QuotesCommas(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+func TestParsePostedStopsAtTheLimit(t *testing.T) {
+	alerts := strings.Repeat(`{"labels":{"alertname":"a"}},`, MaxPosted)
+	if list, err := ParsePosted([]byte("[" + strings.TrimSuffix(alerts, ",") + "]")); err != nil || len(list) != MaxPosted {
+		t.Errorf("got %d alerts, %v", len(list), err)
+	}
+	if _, err := ParsePosted([]byte("[" + alerts + `"never decoded"]`)); err == nil || !strings.Contains(err.Error(), "more than 2000 alerts") {
+		t.Errorf("got %v", err)
+	}
+}

@@ -29,6 +29,9 @@ import (
 // for billions.
 const maxAliased = 200_000
 
+// maxAliasedBytes bounds the text that comes from aliases.
+const maxAliasedBytes = 32 << 20
+
 // maxDepth bounds aliases within each other: one that contains itself would fill the stack.
 const maxDepth = 100
 
@@ -86,6 +89,7 @@ func readList(file []byte, list reflect.Value, resolve func(secretref.Reference)
 
 type reader struct {
 	left  int    // values that may still come from aliases
+	bytes int    // of the text that has come from aliases
 	depth int    // of aliases around the present value
 	key   string // of the map entry around the current value
 	field string // of the object around the current value
@@ -105,6 +109,9 @@ func (r *reader) read(n *yaml.Node, v reflect.Value) error {
 	if r.depth > 0 {
 		if r.left--; r.left < 0 {
 			return wrong(n, "aliases make too many values")
+		}
+		if r.bytes += len(n.Value); r.bytes > maxAliasedBytes {
+			return wrong(n, "aliases expand to more than %d MiB", maxAliasedBytes>>20)
 		}
 	}
 	if n.Kind == yaml.AliasNode {

@@ -121,3 +121,14 @@ func TestWrite_IsRead(t *testing.T) {
 		}
 	})
 }
+
+func TestRead_RefusesWhatExpandsTooFar(t *testing.T) {
+	for file, want := range map[string]string{
+		"names: [&k " + strings.Repeat("x", 500_000) + strings.Repeat(", *k", 100) + "]": "aliases expand to more than 32 MiB",
+		"names: [" + strings.Repeat("a,", maxItems+1) + "]":                              "more than 2000000 lines and list items",
+	} {
+		if _, err := ReadOne[thing]([]byte(file)); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}

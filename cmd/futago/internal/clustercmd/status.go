@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/cluster/single"
 	"github.com/futago/futago/internal/controller/local"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/futago"
@@ -125,6 +126,9 @@ func (c *StatusCmd) thirdVote(v futago.ThirdVoteStatus) string {
 	good, bad := ": answers", ": NO ANSWER, "+v.Problem
 	if v.Kind == rule.Kind { // its problem is a finding
 		good, bad = ": ready", ": NOT READY"
+	}
+	if fact.Is(v.ProblemFact, clusterfact.VoteUnchecked) {
+		bad = ": not checked"
 	}
 	if v.CutOff != "" {
 		bad = ": answers ONLY manager " + string(v.CutOff.Peer())

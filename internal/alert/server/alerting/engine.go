@@ -118,6 +118,9 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 		state.Version = replica.Machine.Version()
 		clock.follow(state)
 		state.Configure(&cfg.Config)
+		if e.env.Memory != nil {
+			state.SetMemory(e.env.Memory())
+		}
 		for _, a := range e.attempts {
 			state.Record(e.now(), a)
 		}
