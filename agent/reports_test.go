@@ -15,11 +15,9 @@ import (
 
 func TestReporter_PollsWhenTheManagerAsks(t *testing.T) {
 	for problem, want := range map[string]time.Duration{
-		`"detail": "any wording", "fact": {"code": "poll-first"}`:                 time.Second,
-		`"detail": "this manager does not know yet which nodes the agent serves"`: time.Second, // from 0.3.0
-		`"detail": "this manager does not know the agent's nodes yet"`:            time.Second,
-		`"detail": "any wording", "fact": {"code": "lost-history-run"}`:           time.Second,
-		`"detail": "not now", "action": "ask the other manager"`:                  runs.Patience,
+		`"detail": "any wording", "fact": {"code": "poll-first"}`:       time.Second,
+		`"detail": "any wording", "fact": {"code": "lost-history-run"}`: time.Second,
+		`"detail": "not now", "action": "ask the other manager"`:        runs.Patience,
 	} {
 		body := strings.NewReader(`{"status": 503, "code": "unavailable", ` + problem + `}`)
 		_, refusal := client.Refused(&http.Response{StatusCode: http.StatusServiceUnavailable, Body: io.NopCloser(body)})

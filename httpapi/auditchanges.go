@@ -122,7 +122,9 @@ func arguments(body reflect.Value) string {
 	var doc []byte // it was decoded from JSON, so it encodes
 	switch v := body.Interface().(type) {
 	case NewRuns:
-		doc, _ = json.Marshal(NewRuns{Nodes: v.Nodes, Command: v.Command, Package: v.Package, User: v.User})
+		shown := NewRuns{Nodes: v.Nodes, Command: v.Command, Package: v.Package, User: v.User}
+		resource.Mask(&shown) // a refused command may have a password
+		doc, _ = json.Marshal(shown)
 	case NewSession:
 		doc, _ = json.Marshal(NewSession{Unit: v.Unit, Job: v.Job})
 	case Operation, StopRuns, NewToken, NewJoinToken, NewAgentToken, alert.Operation, eventnote.Operation, futago.GroupWord, futago.GroupHostWord:

@@ -21,7 +21,7 @@ var unlimited = map[string]string{
 	"only a role without limits can be granted its route": `AgentPackages ClusterCA EnrolmentTokens RevokeEnrolmentToken RemoveAgent IssueAgentToken
 		TestMonitor UseTemplate DismissOffer UpdateTemplate IssueCallURL WalkSNMP PrometheusReceiver UploadMIBs
 		PutIntakeSettings PutRegistration ChangeRepository PutJobQueue DeleteJobQueue`,
-	"its result belongs to no node or unit":              "Member Leader Switch WhatIf Horizons Calendars CalendarMonth JobQueues IntakeSettings Registration",
+	"its result belongs to no node or unit":              "Member Leader Switch WhatIf Horizons Calendars CalendarMonth TimeZone JobQueues IntakeSettings Registration",
 	"the caller has read its argument within its limits": "EventNotes RunLog",
 	"it returns no data":                                 "VerifyRead CatchUp InTurn Subscribe RunChanges",
 }

@@ -89,6 +89,9 @@ func (a *authenticator) sign(u futago.User, end int64) string {
 	for _, s := range []string{"session", u.Name, strconv.FormatInt(end, 10), u.PasswordHash} {
 		writeFramed(mac, s)
 	}
+	if u.Disablings > 0 {
+		writeFramed(mac, strconv.Itoa(u.Disablings))
+	}
 	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil))
 }
 

@@ -81,6 +81,7 @@ func changeUser(ctx context.Context, w write, c UserChange) (UserView, error) {
 			return UserView{}, err
 		}
 	}
+	var own issued
 	current := func(ctx context.Context) (resource.Object, error) { return userSnapshot(ctx, w.o.Services, w.name) }
 	err = w.amend(ctx, current, func(ctx context.Context) (err error) {
 		u, err = w.to.Accounts.User(ctx, w.name)
@@ -92,8 +93,11 @@ func changeUser(ctx context.Context, w write, c UserChange) (UserView, error) {
 		if c.Disabled != nil {
 			u.Disabled = *c.Disabled
 		}
+		if u.Disabled && !old.Disabled {
+			u.Disablings++
+		}
 		if losesAccess(&old, &u) {
-			own, err := w.ownTokens(ctx)
+			own, err = w.ownTokens(ctx)
 			if err = cmp.Or(err, w.settleTokens(ctx, own)); err != nil {
 				return err
 			}
@@ -101,6 +105,9 @@ func changeUser(ctx context.Context, w write, c UserChange) (UserView, error) {
 		u.PasswordHash = cmp.Or(hash, u.PasswordHash)
 		return w.to.Accounts.PutUser(ctx, w.who, u, false)
 	})
+	if err == nil {
+		err = w.revokeEnrolment(ctx, own)
+	}
 	return viewOf(u), err
 }
 

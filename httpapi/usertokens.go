@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -13,6 +14,8 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/service"
+	"github.com/futago/futago/internal/task"
 )
 
 const (
@@ -25,30 +28,54 @@ const (
 // tokenChoices are the options that say what becomes of the API tokens of a user who loses access.
 func tokenChoices() []*huma.Param {
 	return []*huma.Param{
-		{Name: revokeTokens, Schema: &huma.Schema{Type: huma.TypeBoolean}, Description: "Also remove the API tokens that the user created."},
-		{Name: keepTokens, Schema: &huma.Schema{Type: huma.TypeBoolean}, Description: "Keep the API tokens that the user created."},
+		{Name: revokeTokens, Schema: &huma.Schema{Type: huma.TypeBoolean}, Description: "Also remove the API and enrolment tokens that the user created."},
+		{Name: keepTokens, Schema: &huma.Schema{Type: huma.TypeBoolean}, Description: "Keep the API and enrolment tokens that the user created."},
 	}
 }
 
+// issued is what a user has created, and what still gives access.
+type issued struct {
+	api       []futago.Token
+	enrolment []string // IDs
+}
+
 func removeUser(ctx context.Context, w write) error {
-	var own []futago.Token
+	var own issued
 	readOwn := func(ctx context.Context) (_ resource.Object, err error) {
 		own, err = w.ownTokens(ctx)
-		return resource.Object{Revision: fmt.Sprint(tokenTargets(own))}, err
+		return resource.Object{Revision: fmt.Sprint(tokenTargets(own.api))}, err
 	}
-	return w.amend(ctx, readOwn, func(ctx context.Context) error {
+	err := w.amend(ctx, readOwn, func(ctx context.Context) error {
 		if _, err := w.to.Accounts.User(ctx, w.name); err != nil {
-			own = nil // the removal reports that
+			own = issued{} // the removal reports that
 		}
 		if err := w.settleTokens(ctx, own); err != nil {
 			return err
 		}
 		return w.to.Accounts.DeleteUser(ctx, w.who, w.name)
 	})
+	if err != nil {
+		return err
+	}
+	return w.revokeEnrolment(ctx, own)
+}
+
+// revokeEnrolment revokes a user's enrolment tokens after the user's change, if the request asks for that.
+func (w write) revokeEnrolment(ctx context.Context, own issued) error {
+	if !flagOf(ctx, revokeTokens) || resource.RequestOf(ctx).DryRun {
+		return nil
+	}
+	for _, id := range own.enrolment {
+		who := service.Actor{Name: w.who.Name, Proposal: task.NewID()}
+		if err := w.to.Agents.RevokeEnrolmentToken(resource.WithRequest(ctx, &resource.Request{}), who, id); err != nil {
+			return fmt.Errorf("the user is changed, but enrolment token %s is still valid: %w", id, err)
+		}
+	}
+	return nil
 }
 
 // settleTokens has the change of a user revoke or keep some tokens, as the request says. One that says neither is refused.
-func (w write) settleTokens(ctx context.Context, own []futago.Token) error {
+func (w write) settleTokens(ctx context.Context, own issued) error {
 	revoke, keep := flagOf(ctx, revokeTokens), flagOf(ctx, keepTokens)
 	if revoke && keep {
 		return futago.Errorf(futago.CodeInvalid, "revoke_tokens and keep_tokens exclude each other")
@@ -60,17 +87,18 @@ func (w write) settleTokens(ctx context.Context, own []futago.Token) error {
 		outcome = "would be revoked"
 	}
 	var names []string
-	for _, t := range own {
+	for _, t := range own.api {
 		if !revoke {
 			outcome = "stays valid until futago token remove " + t.ID
 		}
 		names = append(names, t.Name)
 		request.Notes = append(request.Notes, fmt.Sprintf("the user's API token %q with the role %s %s", t.Name, t.Role, outcome))
 	}
+	names = append(names, own.enrolment...)
 	switch {
 	case revoke:
-		request.RemovedToo = tokenTargets(own)
-	case !keep && len(own) > 0:
+		request.RemovedToo = tokenTargets(own.api)
+	case !keep && len(names) > 0:
 		request.Notes = nil
 		return inputfact.TokensNeedChoice.Error(futago.CodeInvalid, w.name, strings.Join(names[:min(len(names), maxNamedTokens)], ", "))
 	}
@@ -85,9 +113,16 @@ func tokenTargets(tokens []futago.Token) (list []resource.Target) {
 }
 
 // ownTokens returns the unexpired tokens that the user has created.
-func (w write) ownTokens(ctx context.Context) ([]futago.Token, error) {
-	all, err := w.to.Accounts.Tokens(ctx)
-	return unexpired(tokensOf(w.name, all), w.o.Now()), err
+func (w write) ownTokens(ctx context.Context) (issued, error) {
+	all, errAPI := w.to.Accounts.Tokens(ctx)
+	own := issued{api: unexpired(tokensOf(w.name, all), w.o.Now())}
+	forAgents, err := w.to.Agents.EnrolmentTokens(ctx)
+	for _, t := range forAgents {
+		if t.CreatedBy == w.name && t.Used < t.Agents {
+			own.enrolment = append(own.enrolment, t.ID)
+		}
+	}
+	return own, cmp.Or(errAPI, err)
 }
 
 func unexpired(tokens []futago.Token, now time.Time) []futago.Token {

@@ -63,7 +63,7 @@ var uncounted = map[string]string{
 		monitor offers, monitor uses, monitor template, monitor status, monitor test, rule shipped, rule test, event senders, probe events, guest devices, query, series top,
 		report availability, report jobs, display link, profile shipped, profile test, snmp walk, alert scopes, alert why, channel test,
 		job plan, job owed, job log, session log, trigger plan, winrm check, winrm identify, winrm query, winrm get, group why, group export,
-		group template, group clients, group host, lb status, lb check, lb import, fence status, directory test, oidc test, oidc sessions, status, timeline,
+		group template, group clients, group host, destination status, lb status, lb check, lb import, fence status, directory test, oidc test, oidc sessions, status, timeline,
 		why, what-if, backup, diag, references, explain, completion, version, help`,
 	"it works on this host": `demo, setup, init, join, controller, container manager, container restore, container witness, container health, witness run, witness invite, agent enrol, agent install,
 		agent run, agent uninstall, group enable, group disable, group serve, group fence-peer, sambamon, nfsmon, restore, recover, verify, seize, login, logout`,

@@ -27,6 +27,8 @@ type User struct {
 	CreatedAt    time.Time `json:"created_at"`
 	// Disabled says that the user cannot sign in.
 	Disabled bool `json:"disabled,omitzero" since:"9"`
+	// Disablings counts how often the user was disabled. Sessions are signed with it, so none outlives that.
+	Disablings int `json:"disablings,omitzero" since:"9"`
 }
 
 // Administers reports whether the user is an admin who can sign in.

@@ -22,6 +22,9 @@ var (
 	// shortEnd matches names such as DB_PWD, SSHPASS and REDISCLI_AUTH, with _ between their words.
 	shortEnd = lazyPattern(`(_(pass|pwd|pw|auth|credentials?)|(ssh|pg|db|sql|ftp|smtp|mail|ldap|admin|root|user|key|store)(pass|pwd))\d?$`)
 
+	switchWord   = lazyPattern(`(?i)^(true|false|none|null|auto|always|never|enabled|disabled|required|optional)$`)
+	loginInValue = lazyPattern(`(?i)://[\w.%+-]*:[^@/\s{$]{4,}@|(^|[;\s?&])(password|pwd)=[^;\s{$]{4}`)
+
 	// credentialStems spare most names the patterns. A name with % is escaped.
 	credentialStems = strings.Fields("pass secret token auth cookie key pw credential %")
 
@@ -60,4 +63,14 @@ func IsCredentialName(name string) bool {
 
 func lazyPattern(pattern string) func() *regexp.Regexp {
 	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
+}
+
+// IsSetting reports whether a value is too short or too common to be a secret because of its name.
+func IsSetting(value string) bool {
+	return len(value) < MinSecretValue || switchWord().MatchString(value)
+}
+
+// HoldsLogin reports whether a value is a URL or a connection string with a password.
+func HoldsLogin(value string) bool {
+	return strings.ContainsAny(value, "@=") && loginInValue().MatchString(value)
 }

@@ -27,11 +27,9 @@ type GroupState struct {
 	Grant uint64 `json:"grant"`
 	// Leaving: Host is to stop it. That is never taken back: it runs there again under another
 	// grant at the earliest.
-	Leaving bool `json:"leaving,omitempty"`
-	// Forced: the planned move goes on although a stop script fails. StopFails: such a failure has
-	// ended one, so no other begins until an operator moves or clears the group.
-	Forced    bool `json:"forced,omitzero" since:"9"`
-	StopFails bool `json:"stop_fails,omitzero" since:"9"`
+	Leaving   bool `json:"leaving,omitempty"`
+	Forced    bool `json:"forced,omitzero" since:"9" doc:"The planned move goes on although a stop script fails."`
+	StopFails bool `json:"stop_fails,omitzero" since:"9" doc:"A stop script has failed a planned move, so no other begins until an operator moves or clears the group."`
 	// To is where it is to run next, "" for no host in particular. A host that has the group
 	// keeps it until To can take it.
 	To MemberID `json:"to,omitempty"`

@@ -37,12 +37,17 @@ func (n Node) WithSecretVariables(f func(field string, s Secret) (Secret, error)
 	return n, nil
 }
 
-// IsSecret reports whether a variable has the name of a credential, and a value that is no mere setting.
+// minCiphertext is the length of the shortest sealed text.
+const minCiphertext = len(SealedPrefix) + 38
+
+// IsSecret reports whether a variable has the name of a credential and is no mere setting, or holds a login.
 // One among PlainVariables remains a secret until it gets a new value.
 func (n *Node) IsSecret(variable string) bool {
-	value := Secret(n.Variables[variable])
-	isHidden := value.Sealed() || value == Masked
-	return len(value) >= MinSecretValue && (isHidden || !slices.Contains(n.PlainVariables, variable)) && IsCredentialName(variable)
+	value := n.Variables[variable]
+	if value == Masked || Secret(value).Sealed() && len(value) >= minCiphertext {
+		return true
+	}
+	return !slices.Contains(n.PlainVariables, variable) && (HoldsLogin(value) || IsCredentialName(variable) && !IsSetting(value))
 }
 
 // ShownVariables returns the variables with their secrets masked.

@@ -96,4 +96,9 @@ func TestOnlyAcceptedSendersAct(t *testing.T) {
 	admin.do(200, "PATCH", "settings/intake", `{"accepted_senders":["127.9.0.0/24"]}`)
 	send(stranger, "disk full, relayed")
 	admin.await("sessions", "relayed")
+
+	admin.do(200, "PUT", "nodes/osaka-db2", `{"id":"osaka-db2","platform":"linux","host_names":["db2"]}`)
+	admin.do(204, "PUT", "triggers/o", `{"name":"o","start":{"unit":"u"},"event":{"pattern":"fan failed","from":["osaka-db2"]}}`)
+	send(stranger, "fan failed")
+	admin.await("sessions", `"node":"osaka-db2"`)
 }

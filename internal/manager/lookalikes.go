@@ -66,8 +66,12 @@ func (s agentService) admitHost(ctx context.Context, a *futago.Agent, token *fut
 }
 
 func lookAlikeError(other *futago.Agent) error {
+	replace := "futago token agent --replace"
+	for _, id := range other.Facilities {
+		replace += " --facility " + string(id)
+	}
 	return futago.Errorf(futago.CodeConflict, "agent %s (%s) has this host's name and addresses", other.Name, other.ID).
-		WithAction("for a reinstalled host, use futago token agent --replace, or run futago agents remove %s; for another host, use futago token agent --facility NODE", other.ID)
+		WithAction("for a reinstalled host, use %s, or run futago agents remove %s; for another host, use futago token agent --facility NODE", replace, other.ID)
 }
 
 // recordHost stores what a poll has changed about an agent's host. If that fails, the next poll does it.

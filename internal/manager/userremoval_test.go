@@ -82,6 +82,11 @@ func TestLosingAccess(t *testing.T) {
 
 	admin.do(200, "PATCH", "users/ann", `{"disabled":false}`)
 	ann.do(200, "GET", "whoami", "")
+	second.do(401, "GET", "whoami", "")
+	ann.do(201, "POST", "agent-tokens", `{}`)
 	admin.do(200, "PUT", "users/ann?revoke_tokens=true", `{"role":"viewer"}`)
 	token.do(401, "GET", "whoami", "")
+	if list, _ := admin.do(200, "GET", "agent-tokens", ""); strings.Contains(list, `"ann"`) {
+		t.Errorf("her enrolment token is left: %s", list)
+	}
 }

@@ -5,21 +5,28 @@ import (
 	"slices"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/text/credential"
 )
 
-// Declared returns a unit in which each variable without a type is a secret, if it has the name of
-// a credential, no value under four bytes or with variables, and no use that excludes a secret.
+// Declared returns a unit in which each variable without a type is a secret, if it looks like one,
+// and has no use that excludes a secret.
 func Declared(u futago.JobUnit) futago.JobUnit {
 	u.Variables = slices.Clone(u.Variables)
 	for i := range u.Variables {
 		v := &u.Variables[i]
-		isSetting := v.Value != nil && (len(*v.Value) < credential.MinLength || hasVariables(*v.Value))
-		if v.Type == "" && v.Choices == nil && !isSetting && futago.IsCredentialName(v.Name) && !IsRead(&u.Job, v.Name) {
+		if v.Type == "" && v.Choices == nil && looksSecret(v) && !IsRead(&u.Job, v.Name) {
 			v.Type = futago.JobTypeSecret
 		}
 	}
 	return u
+}
+
+// looksSecret reports whether a variable has the name of a credential and is no mere setting, or holds a login.
+func looksSecret(v *futago.JobVariable) bool {
+	if v.Value == nil {
+		return futago.IsCredentialName(v.Name)
+	}
+	isNamed := futago.IsCredentialName(v.Name) && !futago.IsSetting(*v.Value)
+	return (isNamed || futago.HoldsLogin(*v.Value)) && !hasVariables(*v.Value)
 }
 
 func hasVariables(text string) bool {

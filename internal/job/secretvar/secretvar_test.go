@@ -15,6 +15,8 @@ func TestDeclared(t *testing.T) {
 		`{"name":"API_TOKEN","ask":"?"}`:                          futago.JobTypeSecret,
 		`{"name":"TOKEN","job":"a","pattern":"(.*)"}`:             futago.JobTypeSecret,
 		`{"name":"DB_PASSWORD","value":"hunter22","type":"text"}`: futago.JobTypeText,
+		`{"name":"DSN","value":"postgres://u:hunter22@db/x"}`:     futago.JobTypeSecret,
+		`{"name":"REQUIRE_PASSWORD","value":"true"}`:              "",
 		`{"name":"FIRST_PASS","value":"1"}`:                       "",
 		`{"name":"PASSWORD_FILE","value":"/etc/pw"}`:              "",
 		`{"name":"WHICH_TOKEN","ask":"?","choices":["a","b"]}`:    "",

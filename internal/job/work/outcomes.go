@@ -80,10 +80,10 @@ func (r *Record) Weigh(e Evidence) {
 	r.settle()
 }
 
-// doubtBranches makes the branches unknown that were not taken after a job which is now unknown.
+// doubtBranches makes the branches unknown that were not taken after a job of a lost history.
 // The lost history may have retried that job with another result.
 func (r *Record) doubtBranches(u *futago.JobUnit) {
-	later := followers(u, r.jobsWhere(JobRecord.inDoubt))
+	later := followers(u, r.jobsWhere(func(j JobRecord) bool { return j.Lost }))
 	branches := slices.DeleteFunc(conditionalLeaves(u), func(id futago.JobID) bool { return !later[id] })
 	onBranch := followers(u, branches)
 	for _, id := range branches {

@@ -9,12 +9,13 @@ import (
 )
 
 var (
-	// commandName is the beginning of NAME=VALUE or --name=VALUE. After a quote, only the name of a variable counts.
-	commandName = lazy.MustCompile(`(?:(?:^|[\s;&|(])(?:--?)?([A-Za-z_][\w.-]*)|['"]([A-Z][A-Z0-9_]*))=`)
+	// commandName is the beginning of --name=VALUE or NAME=VALUE. A name in lower case must begin a
+	// statement, because the arguments of many programs have that form.
+	commandName = lazy.MustCompile(`(?m)(?:\s--?([A-Za-z][\w.-]*)|^--([A-Za-z][\w.-]*)|(?:^|[\s;&|('"])([A-Z][A-Z0-9_]*)|(?:^|[;&|(]|\bexport)\s*([A-Za-z_]\w*))=`)
 	// commandValue is a word that a shell takes literally.
 	commandValue = lazy.MustCompile("^(?:'([^'\\n]+)'|\"([^\"$`\\n]+)\"|([^\\s'\"$`;&|()<>\\\\]+))(?:$|[\\s;&|)])")
 	// reference begins a value that names a file, a variable or a switch.
-	reference = lazy.MustCompile(`(?i)^(?:[/~@%!]|\.+/|(?:file|env|fd):|(?:true|false|none|null|stdin|auto)$)`)
+	reference = lazy.MustCompile(`(?i)^(?:[/~@%!]|\.+/|(?:file|env|fd):|stdin$)`)
 )
 
 // InCommand returns the passwords that a command line or script has literally, in order.
@@ -23,7 +24,7 @@ func InCommand(text string) (list []Span) {
 		for _, m := range commandName().FindAllStringSubmatchIndex(text, -1) {
 			start, end := firstGroup(m)
 			name := text[start:end]
-			if !futago.IsCredentialName(name) {
+			if name == "secret" || !futago.IsCredentialName(name) { // --secret names a stored one
 				continue
 			}
 			if value := commandValue().FindStringSubmatchIndex(text[m[1]:]); value != nil {
@@ -38,7 +39,7 @@ func InCommand(text string) (list []Span) {
 	}
 	return disjoint(slices.DeleteFunc(list, func(s Span) bool {
 		value := text[s.Start:s.End]
-		return len(value) < MinLength || strings.Contains(value, "{{") || reference().MatchString(value)
+		return futago.IsSetting(value) || strings.Contains(value, "{{") || reference().MatchString(value)
 	}))
 }
 

@@ -77,7 +77,7 @@ func In(field, key, text string) []Span {
 		return whole
 	case field == "headers" && strings.EqualFold(key, "Cookie"):
 		return pairs(cookiePair, text, anyName)
-	case field == "env" && (futago.IsCredentialName(key) || isWebhook(key, text)) && literal(text) && len(text) >= MinLength:
+	case field == "env" && (futago.IsCredentialName(key) || isWebhook(key, text)) && literal(text) && !futago.IsSetting(text):
 		return whole
 	case field == "headers" && strings.Contains(text, "://"):
 		return inURL(text)

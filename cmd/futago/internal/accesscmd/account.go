@@ -93,7 +93,7 @@ func (c *userPasswordCmd) Run(e *cli.Env) error {
 
 // tokenChoice says what becomes of the API tokens of a user who loses access.
 type tokenChoice struct {
-	RevokeTokens bool `xor:"tokens" help:"Also remove the API tokens that the user created."`
+	RevokeTokens bool `xor:"tokens" help:"Also remove the API and enrolment tokens that the user created."`
 	KeepTokens   bool `xor:"tokens" help:"Keep them. A user with tokens loses access only with one of these flags."`
 }
 

@@ -41,7 +41,7 @@ func TestEvacuation_FailsUnlessMovableGroupsRunElsewhere(t *testing.T) {
 		"starting there":    {on("db2", futago.GroupStarting), false, true, "is starting"},
 		"nowhere":           {on("", ""), true, true, "is waiting"},
 		"broken before":     {on("db2", futago.GroupBroken), false, false, "is broken"},
-		"held":              {held, true, false, "it is held"},
+		"held":              {held, true, true, "it is held"},
 		"has only this one": {pinned, true, false, "it has no other host"},
 	} {
 		v := evacuation{host: "db1", ran: map[string]bool{"db": c.ran}}

@@ -1,6 +1,7 @@
 package triggerrunner
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -48,6 +49,21 @@ func (a *activeTrigger) hears(t *futago.Trap) bool {
 // accepts reports whether the sender of a matching event may start the job. A trigger's own source accepts its senders.
 func (a *activeTrigger) accepts(gate *origin.Gate, t *futago.Trap) bool {
 	return gate == nil || a.Event.Source != "" || gate.Accepts(t)
+}
+
+// nodeOf returns the node that an event belongs to. Of several, it prefers one that the trigger listens to.
+func (a *activeTrigger) nodeOf(x *node.Index, t *futago.Trap) futago.FacilityID {
+	nodes := x.Trap(t)
+	if len(nodes) > 1 {
+		for _, from := range a.Event.From {
+			for _, id := range nodes {
+				if id == from || slices.Contains(x.Nodes(from), id) {
+					return id
+				}
+			}
+		}
+	}
+	return cmp.Or(nodes...)
 }
 
 // matched is an event that matches a trigger.
@@ -141,9 +157,7 @@ func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last ui
 					r.Ignored.Note(origin.Sender(t))
 					continue
 				}
-				if nodes := x.Trap(t); len(nodes) > 0 {
-					values["node"] = string(nodes[0])
-				}
+				values["node"] = string(a.nodeOf(x, t))
 				found = append(found, matched{a, row.ID, arrived, values})
 			}
 		})

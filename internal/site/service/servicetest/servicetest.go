@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/event/volume"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/guest"
@@ -21,6 +22,7 @@ import (
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/keyring"
 	"github.com/futago/futago/internal/replica/record"
@@ -243,3 +245,7 @@ func (Empty) Fencing() fence.Service { return noFences{} }
 type noFences struct{ fence.Service }
 
 func (noFences) Status(context.Context) []fence.HostFencing { return nil }
+
+func (Empty) TimeZone(context.Context) (sitezone.Zone, error) { return "", nil }
+
+func (Empty) DestinationStatus(context.Context) ([]destination.Status, error) { return nil, nil }
