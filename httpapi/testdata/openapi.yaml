@@ -4997,6 +4997,7 @@ components:
             - array
             - "null"
         forced:
+          description: The planned move goes on although a stop script fails.
           type: boolean
         grant:
           description: Rises with each lease to a host.
@@ -5061,6 +5062,7 @@ components:
           minimum: 0
           type: integer
         stop_fails:
+          description: A stop script has failed a planned move, so no other begins until an operator moves or clears the group.
           type: boolean
         to:
           description: The host of manager a or b, or a node of a pair.
@@ -6098,6 +6100,7 @@ components:
           description: Stops the run, instead of a signal.
           type: string
         strict:
+          description: With false, a script continues after a failed command, and the last part of a pipeline decides.
           type:
             - boolean
             - "null"
@@ -6568,6 +6571,7 @@ components:
           description: The node or scope where it runs.
           type: string
         parallel:
+          description: Let sessions with equal inputs overlap.
           type: boolean
         queue:
           description: A job queue, which bounds how many jobs run at once.
@@ -13860,6 +13864,7 @@ components:
           description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         paused:
+          description: An operator has disabled it. That is not configuration, so it outlasts apply.
           type: boolean
         revision:
           description: Rises with each change. In a request, the revision that the change was made from.
@@ -14046,6 +14051,7 @@ components:
           readOnly: true
           type: string
         paused:
+          description: An operator has disabled it. That is not configuration, so it outlasts apply.
           type: boolean
         problem:
           description: Why it cannot start a session.
@@ -42879,12 +42885,12 @@ paths:
           schema:
             maxLength: 64
             type: string
-        - description: Also remove the API tokens that the user created.
+        - description: Also remove the API and enrolment tokens that the user created.
           in: query
           name: revoke_tokens
           schema:
             type: boolean
-        - description: Keep the API tokens that the user created.
+        - description: Keep the API and enrolment tokens that the user created.
           in: query
           name: keep_tokens
           schema:
@@ -43042,12 +43048,12 @@ paths:
           schema:
             maxLength: 64
             type: string
-        - description: Also remove the API tokens that the user created.
+        - description: Also remove the API and enrolment tokens that the user created.
           in: query
           name: revoke_tokens
           schema:
             type: boolean
-        - description: Keep the API tokens that the user created.
+        - description: Keep the API and enrolment tokens that the user created.
           in: query
           name: keep_tokens
           schema:
@@ -43175,12 +43181,12 @@ paths:
           schema:
             maxLength: 64
             type: string
-        - description: Also remove the API tokens that the user created.
+        - description: Also remove the API and enrolment tokens that the user created.
           in: query
           name: revoke_tokens
           schema:
             type: boolean
-        - description: Keep the API tokens that the user created.
+        - description: Keep the API and enrolment tokens that the user created.
           in: query
           name: keep_tokens
           schema:

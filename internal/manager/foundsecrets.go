@@ -29,11 +29,19 @@ func (o orders) sealFound(ctx context.Context, r *futago.RunResult) error {
 		return err
 	}
 	r.Captured = maps.Clone(r.Captured)
-	holders, err := runsecrets.Finder{Replica: ses.replica}.Holders(ctx, &run, r.Captured)
+	finder := runsecrets.Finder{Replica: ses.replica}
+	holders, err := finder.Holders(ctx, &run, r.Captured)
 	if err != nil {
 		return err
 	}
-	for _, name := range slices.Concat(run.Batch.Order.SecretValues, holders) {
+	secret := slices.Concat(run.Batch.Order.SecretValues, holders)
+	own := finder.OfOrder(&run.Batch.Order)
+	for name, value := range r.Captured {
+		if !slices.Contains(secret, name) { // it is stored in clear
+			r.Captured[name] = own.Text(value)
+		}
+	}
+	for _, name := range secret {
 		value, ok := r.Captured[name]
 		if !ok {
 			continue

@@ -98,10 +98,7 @@ func (k Secrets) open(text string, inJSON bool) string {
 // OpenOrder puts secrets into an order that is on its way to an agent. A script has none.
 // The agent is told to mask them in the output.
 func (k Secrets) OpenOrder(o *futago.RunOrder) {
-	var secrets []string
-	if !runoutput.HasPatterns(o) { // they must see a value that only has a credential's name; the manager masks it afterwards
-		secrets = runlog.UnsealedOf(o)
-	}
+	secrets := runlog.UnsealedOf(o)
 	reveal := func(text string, inJSON bool) string {
 		for _, sealed := range sealedText.FindAllString(text, -1) {
 			secrets = append(secrets, k.open(sealed, false))
@@ -116,6 +113,9 @@ func (k Secrets) OpenOrder(o *futago.RunOrder) {
 	}
 	for name, value := range o.Env { // the order is this request's own
 		o.Env[name] = reveal(value, false)
+	}
+	if runoutput.HasPatterns(o) { // they must see the real output; the manager masks it afterwards
+		secrets = nil
 	}
 	slices.Sort(secrets)
 	runoutput.SetSecrets(o, slices.Compact(secrets))

@@ -2,6 +2,7 @@ package runsecrets
 
 import (
 	"context"
+	"encoding/json"
 	"slices"
 	"strings"
 
@@ -68,4 +69,10 @@ func (f Finder) Holders(ctx context.Context, run *futago.Run, found map[string]s
 		}
 	}
 	return variables, err
+}
+
+// OfOrder returns the masker of the sealed secrets that an order uses.
+func (f Finder) OfOrder(o *futago.RunOrder) *runoutput.Masker {
+	text, _ := json.Marshal(o) // it was decoded from JSON
+	return runoutput.NewMasker(f.open(string(text)))
 }
