@@ -66,7 +66,8 @@ func (s *site) work(at futago.MemberID, ran map[string]int) error {
 		if err != nil || !g.Granted {
 			return fmt.Errorf("%s: %s, %w", start.Run, g.Reason, err)
 		}
-		ran[topic.Run.Command]++
+		_, quoted, _ := strings.Cut(topic.Run.Command, `exec "$@" -c `) // after the choice of a shell
+		ran[strings.Trim(quoted, "'")]++
 		err = s.orders(at).EndRun(ctx, agent, futago.RunResult{
 			Run: start.Run, Facility: start.Facility, Request: start.Request, End: futago.RunExited, Stdout: futago.Output{Tail: []byte("wrote /dumps/1")},
 		})

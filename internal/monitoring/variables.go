@@ -58,7 +58,8 @@ func (v Variables) Expand(text string) (string, error) {
 			value = "{{" + p.Variable + "}}"
 		}
 		parts = append(parts, insert.Part{Text: value, IsValue: found && !p.Raw})
-		if size += len(value); size > maxExpanded {
+		size += len(value)
+		if size > maxExpanded {
 			return "", invalidf("a text is longer than %d MiB with its variables filled in", maxExpanded>>20)
 		}
 	}

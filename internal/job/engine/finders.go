@@ -25,7 +25,8 @@ func (s *session) failedFinder(i int) int {
 func (s *session) followsFailure(k int) bool {
 	seen := make([]bool, len(s.jobs))
 	for s.weight(k, seen) != futago.JobAbnormal {
-		if k = s.jobs[k].parent; k < 0 || s.jobs[k].Reason != futago.JobUnmet {
+		k = s.jobs[k].parent
+		if k < 0 || s.jobs[k].Reason != futago.JobUnmet {
 			return false
 		}
 	}

@@ -95,7 +95,8 @@ func spread(merged map[string]string, v *futago.JobVariable, list []futago.Sessi
 		if !ok && v.Value != nil && hasSearched(r) {
 			own, ok = *v.Value, true
 		}
-		if size += len(own); ok && size <= MaxOfJob {
+		size += len(own)
+		if ok && size <= MaxOfJob {
 			merged[v.Name+nodeMark+string(r.Node)] = own
 		}
 	}

@@ -46,7 +46,8 @@ func unrepeatableUses(t *testing.T, file string, source any) (uses []string) {
 		if i.Name != nil {
 			name = i.Name.Name
 		}
-		if imports[name] = pkg; name == "." {
+		imports[name] = pkg
+		if name == "." {
 			uses = append(uses, "a dot import, which hides its uses")
 		}
 	}
@@ -71,7 +72,8 @@ func TestApplyIsDeterministic(t *testing.T) {
 		for _, file := range p.GoFiles {
 			name := strings.TrimPrefix(p.ImportPath+"/"+file, module)
 			for _, use := range unrepeatableUses(t, filepath.Join(p.Dir, file), nil) {
-				if delete(unused, name+" "+use); outsideApply[name+" "+use] == "" {
+				delete(unused, name+" "+use)
+				if outsideApply[name+" "+use] == "" {
 					t.Errorf("%s uses %s, and apply imports its package: put times and IDs in the log entry", name, use)
 				}
 			}

@@ -28,7 +28,8 @@ const (
 // OfType returns the syntax of a Content-Type.
 func OfType(contentType string) Syntax {
 	kind, _, _ := strings.Cut(strings.ToLower(contentType), ";")
-	switch kind = strings.TrimSpace(kind); {
+	kind = strings.TrimSpace(kind)
+	switch {
 	case kind == "application/x-www-form-urlencoded":
 		return Form
 	case strings.HasSuffix(kind, "json"):

@@ -49,7 +49,8 @@ func (c *jobsAddCmd) Run(e *cli.Env) error {
 	}
 	var site sitezone.Zone
 	return cli.Call(e, func(cl *client.Client, out *batch.Added) error {
-		if site = cli.SiteZone(e, cl); site == "" {
+		site = cli.SiteZone(e, cl)
+		if site == "" {
 			add.TimeZone = cmp.Or(add.TimeZone, sitezone.OfHost())
 		}
 		if site.Or(add.TimeZone) == "" {

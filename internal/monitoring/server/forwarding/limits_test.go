@@ -26,7 +26,8 @@ type limit func(n int, at time.Duration, header http.Header) int
 func perPeriod(requests int, period time.Duration, status int) limit {
 	taken := map[time.Duration]int{}
 	return func(_ int, at time.Duration, _ http.Header) int {
-		if taken[at/period]++; taken[at/period] > requests {
+		taken[at/period]++
+		if taken[at/period] > requests {
 			return status
 		}
 		return 0

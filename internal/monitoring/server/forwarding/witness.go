@@ -96,7 +96,8 @@ func (s *sender) nextOfEachSeries(ctx context.Context, refused []timeseries.Samp
 			if ahead, err = timeseries.DecodeBatch(ahead, b.Data); err != nil {
 				return nil, err
 			}
-			if after = b.Number; len(ahead) >= lookAhead {
+			after = b.Number
+			if len(ahead) >= lookAhead {
 				break
 			}
 		}

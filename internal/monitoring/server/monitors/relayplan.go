@@ -108,7 +108,8 @@ func (c *config) newInstance(d *definition, p *monitoring.Policy, n *futago.Node
 	in := newInstance(d, p, host)
 	in.variableSecrets = secrets
 	in.credential, in.err, in.lacksAccount = credential, err, err != nil && d.Account() != ""
-	if in.err = cmp.Or(in.err, errSecrets); in.err != nil {
+	in.err = cmp.Or(in.err, errSecrets)
+	if in.err != nil {
 		in.assignment = nil // the leader reports it
 	}
 	in.via = in.relay(c.vias[n.ID])

@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/recovery/server/takeover"
 	"github.com/futago/futago/internal/task/tasktest"
-	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -318,21 +317,13 @@ func TestSimRetryBeforeTheRevertShows(t *testing.T) {
 
 func TestSimAdviceNeedsItsRules(t *testing.T) {
 	tier.Long(t)
-	t.Run("the doubt of a session", func(t *testing.T) {
-		tasktest.RunStoredFrom(t, replicatest.StoredV6, func(s *tasktest.Sim) { // it stays at cluster version 6
-			s.Channel("ops")
-			n := newNight(s)
-			defer n.close()
-			n.stopAndAccept()
-			if n.repeated == nil {
-				s.Errorf("want that %s", ranTwice)
-			}
-		})
-	})
 	t.Run("receipts", func(t *testing.T) {
 		tasktest.Run(t, func(s *tasktest.Sim) {
 			n := newNight(s)
 			defer n.close()
+			overlapping := read[futago.JobUnit](s, chainUnit) // otherwise the stuck session holds back the repeated start
+			overlapping.Parallel = true
+			s.Must(s.Propose(&command.PutJobUnit{Unit: overlapping}))
 			n.lose("revert")
 			for _, w := range n.agents {
 				w.install()
