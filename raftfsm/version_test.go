@@ -70,13 +70,15 @@ func TestVersion_WaitsForAllMembers(t *testing.T) {
 	}
 	a, b := r.start(futago.MemberA), r.start(futago.MemberB)
 	r.propose(a, user(1, "old entry type"))
+	beyondFloor := user(9, "disabled")
+	beyondFloor.User.Disabled = true
 	for _, m := range []*testMember{a, b} {
-		_, err := m.node.Propose(t.Context(), newerEntry())
+		_, err := m.node.Propose(t.Context(), beyondFloor)
 		if futago.CodeOf(err) != futago.CodeIncompatible || !strings.Contains(err.Error(), "upgrade manager w") {
 			t.Errorf("through %s: %v", m.id, err)
 		}
 	}
 	w := r.start(futago.MemberW)
 	wait(t, "the raised version", func() bool { return w.mach.Version() == clusterversion.Supported })
-	r.propose(b, newerEntry())
+	r.propose(b, beyondFloor)
 }

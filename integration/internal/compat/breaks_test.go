@@ -27,7 +27,23 @@ type deliberateBreak struct {
 
 // deliberateBreaks lists the breaks since the last release.
 var deliberateBreaks = []deliberateBreak{
-	{cli, []string{}, "the spellings that the manual did not show"},
+	{rest, []string{"Calendar.time_zone: no longer always returned", "CalendarState.time_zone: no longer always returned"}, "A calendar may now have no `time_zone`"},
+	{cli, []string{
+		"futago group bar: no longer accepts --why=VALUE",
+		"futago groups bar: no longer accepts --why=VALUE",
+		"futago lb list: removed",
+		"futago maintenance on: no longer accepts --reason=VALUE",
+		"futago mib add: removed",
+		"futago mibs add: removed",
+		"futago repository rules apply: removed",
+		"futago settings apply: removed",
+		"futago token agent: no longer accepts --valid=VALUE",
+		"futago token join: no longer accepts --valid=VALUE",
+		"futago tokens agent: no longer accepts --valid=VALUE",
+		"futago tokens join: no longer accepts --valid=VALUE",
+		"futago trigger plan: no longer accepts --on=VALUE",
+		"futago triggers plan: no longer accepts --on=VALUE",
+	}, "the spellings that the manual did not show"},
 	{cli, []string{"futago job continue: removed", "futago jobs continue: removed", "futago session resume: removed", "futago sessions resume: removed"}, "Replace `job continue` and `session resume`"},
 }
 

@@ -117,6 +117,12 @@ func failedWith(err error, afterData bool) outcome {
 	return r
 }
 
+// isGone reports whether a server has refused a recipient for good. A full mailbox is emptied some day.
+func isGone(err error) bool {
+	reply, ok := errors.AsType[*textproto.Error](err)
+	return ok && reply.Code >= 500 && reply.Code != 552 && !strings.HasPrefix(reply.Msg, "5.2.2")
+}
+
 func replyCode(err error) int {
 	if e, ok := errors.AsType[*textproto.Error](err); ok {
 		return e.Code
@@ -221,7 +227,7 @@ func (m *mailing) transact(session *smtp.Client, msg *mail.Msg, recipients []str
 		if err := session.Rcpt(to); !inTime() {
 			return outcome{err: fmt.Errorf("%s: the server did not answer for this recipient", to), stalled: to}
 		} else if err != nil {
-			r.err, r.recipientsRefused = errors.Join(r.err, fmt.Errorf("%s: %w", to, err)), r.recipientsRefused && replyCode(err) >= 500
+			r.err, r.recipientsRefused = errors.Join(r.err, fmt.Errorf("%s: %w", to, err)), r.recipientsRefused && isGone(err)
 		} else {
 			accepted = append(accepted, to)
 		}

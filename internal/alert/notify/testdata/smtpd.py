@@ -21,7 +21,7 @@ class Handler:
             return "550 no such user"
         if address in self.full:
             self.full.remove(address)
-            return "452 mailbox full"
+            return "552 5.2.2 mailbox full"
         if address.startswith("strict@") and "." not in session.host_name:
             return "504 need a fully qualified host name"
         envelope.rcpt_tos.append(address)
