@@ -25,7 +25,7 @@ func TestMail_RetriesOnlyWhatIsLeft(t *testing.T) {
 	_, ports, out := smtpd(t, issuer)
 	c, m := channel(t, "mail: {servers: "+ports[0]+", from: f@example.com, to: [ann@example.com, full@example.com], cc: [gone@example.com, strict@example.com]}"), message()
 	first, _ := errors.AsType[*Failure](new(Sender).Send(t.Context(), c, m))
-	if first == nil || first.Partial || first.Verdict == neighbour.Refused || !strings.Contains(first.Error(), "452") || !slices.Equal(first.Done, []string{"<ann@example.com>", "<strict@example.com>"}) {
+	if first == nil || first.Partial || first.Verdict == neighbour.Refused || !strings.Contains(first.Error(), "552") || !slices.Equal(first.Done, []string{"<ann@example.com>", "<strict@example.com>"}) {
 		t.Fatalf("with a full mailbox: %+v", first)
 	}
 	m.Done = first.Done
