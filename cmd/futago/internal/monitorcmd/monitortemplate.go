@@ -161,7 +161,7 @@ func (c *monitorAddCmd) Run(e *cli.Env) error {
 		if c.Offer {
 			trial.run(e, cl)
 		}
-		err := sendIntent(e, cl, in, cli.DryRunFlag{c.DryRun}, &done)
+		err := sendIntent(e, cl, in, cli.DryRunFlag{DryRun: c.DryRun}, &done)
 		if err == nil {
 			trial.report(e)
 		}

@@ -182,7 +182,7 @@ func (c *containerManagerCmd) addFirstAdmin(e *cli.Env, password string, errPass
 		if errPassword != nil {
 			return errPassword
 		}
-		return cl.Do(e.Ctx, http.MethodPost, "/api/v1/users", key, accesscmd.UserRequest{c.Admin, "admin", password}, nil)
+		return cl.Do(e.Ctx, http.MethodPost, "/api/v1/users", key, accesscmd.UserRequest{Name: c.Admin, Role: "admin", Password: password}, nil)
 	})
 }
 

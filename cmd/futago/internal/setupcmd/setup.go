@@ -261,7 +261,7 @@ func (c *SetupCmd) addAdmin(e *cli.Env) error {
 		fmt.Fprintln(e.Out, "Waiting for one of them to join.")
 		timeout = tokenValidity
 	}
-	if err := cli.Retry(e.Ctx, timeout, post("/api/v1/users", cli.NewKey(), accesscmd.UserRequest{c.Admin, "admin", c.password}, nil)); err != nil {
+	if err := cli.Retry(e.Ctx, timeout, post("/api/v1/users", cli.NewKey(), accesscmd.UserRequest{Name: c.Admin, Role: "admin", Password: c.password}, nil)); err != nil {
 		return fmt.Errorf("the manager runs, but has no admin yet (futago user add %s --role admin): %w", c.Admin, err)
 	}
 	return nil
