@@ -115,10 +115,11 @@ func tokenTargets(tokens []futago.Token) (list []resource.Target) {
 // ownTokens returns the unexpired tokens that the user has created.
 func (w write) ownTokens(ctx context.Context) (issued, error) {
 	all, errAPI := w.to.Accounts.Tokens(ctx)
-	own := issued{api: unexpired(tokensOf(w.name, all), w.o.Now())}
+	created, creators := tokensOf(w.name, all)
+	own := issued{api: unexpired(created, w.o.Now())}
 	forAgents, err := w.to.Agents.EnrolmentTokens(ctx)
 	for _, t := range forAgents {
-		if t.CreatedBy == w.name && t.Used < t.Agents {
+		if slices.Contains(creators, t.CreatedBy) && t.Used < t.Agents {
 			own.enrolment = append(own.enrolment, t.ID)
 		}
 	}
@@ -129,10 +130,10 @@ func unexpired(tokens []futago.Token, now time.Time) []futago.Token {
 	return slices.DeleteFunc(tokens, func(t futago.Token) bool { return !t.ExpiresAt.IsZero() && t.ExpiresAt.Before(now) })
 }
 
-// tokensOf returns the tokens that a user has created, also by way of such a token. A token
-// records only its creator's name, so those of a namesake count too.
-func tokensOf(user string, all []futago.Token) (own []futago.Token) {
-	creators := []string{user}
+// tokensOf returns the tokens that a user has created, also by way of such a token, and the names of those creators.
+// A token records only its creator's name, so those of a namesake count too.
+func tokensOf(user string, all []futago.Token) (own []futago.Token, creators []string) {
+	creators = []string{user}
 	for i := 0; i < len(creators); i++ {
 		for _, t := range all {
 			if t.CreatedBy != creators[i] {
@@ -144,5 +145,5 @@ func tokensOf(user string, all []futago.Token) (own []futago.Token) {
 			}
 		}
 	}
-	return own
+	return own, creators
 }

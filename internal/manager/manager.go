@@ -22,6 +22,7 @@ import (
 	"github.com/futago/futago/internal/cluster/link"
 	"github.com/futago/futago/internal/cluster/member"
 	"github.com/futago/futago/internal/config"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/controllerlink"
@@ -327,11 +328,14 @@ func (m *Manager) session() (*session, error) {
 	if m.current != nil {
 		return m.current, nil
 	}
+	if fact.Is(fact.InError(m.reason), clusterfact.BelowFloor) { // a client then tries the manager that has not been upgraded
+		return nil, clusterfact.Starting.Error(futago.CodeUnavailable).Wrap(m.reason)
+	}
 	if m.reason != nil {
 		return nil, futago.Errorf(futago.CodeUnavailable, "this member does not take part now").
 			WithAction("see futago status").Wrap(m.reason)
 	}
-	// Package client recognises this text, and tries the other manager.
+	// Package client recognises this fact, and tries the other manager.
 	return nil, clusterfact.Starting.Error(futago.CodeUnavailable)
 }
 

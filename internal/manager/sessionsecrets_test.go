@@ -156,7 +156,7 @@ func TestSecretsOfOneRoot(t *testing.T) {
 		t.Errorf("the node's variable is %q", got)
 	}
 	const line = "key of-the-child"
-	printed := play("print", line, map[string]string{"LINE": line})
+	printed := play("print", line+" of-the-node", map[string]string{"LINE": line})
 	if got := play("use", "", nil).Env["GOT"]; got != line {
 		t.Errorf("the found value is %q", got)
 	}

@@ -84,9 +84,10 @@ func TestLosingAccess(t *testing.T) {
 	ann.do(200, "GET", "whoami", "")
 	second.do(401, "GET", "whoami", "")
 	ann.do(201, "POST", "agent-tokens", `{}`)
+	token.do(201, "POST", "agent-tokens", `{}`)
 	admin.do(200, "PUT", "users/ann?revoke_tokens=true", `{"role":"viewer"}`)
 	token.do(401, "GET", "whoami", "")
-	if list, _ := admin.do(200, "GET", "agent-tokens", ""); strings.Contains(list, `"ann"`) {
-		t.Errorf("her enrolment token is left: %s", list)
+	if list, _ := admin.do(200, "GET", "agent-tokens", ""); strings.Contains(list, "created_by") {
+		t.Errorf("an enrolment token of hers is left: %s", list)
 	}
 }

@@ -45,6 +45,8 @@ func TestRollingFromOlderIsRefused(t *testing.T) {
 
 	s.restart("b", current)
 	s.awaitRefusal(current, "b", "a runs 0.7.0")
+	token := s.run(old, "token create both --role viewer --dir a")
+	s.run(current, "scopes --api "+s.hosts["b"]+":7700,"+s.hosts["a"]+":7700 --ca a/pki/ca.crt --api-token "+token)
 	s.run("logger", "-n "+s.hosts["b"]+" -P 5514 -d -t app only-on-b")
 	s.until("written-alone", old, "scope set written-alone --dir a")
 	s.stop("b")

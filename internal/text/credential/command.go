@@ -24,7 +24,7 @@ func InCommand(text string) (list []Span) {
 		for _, m := range commandName().FindAllStringSubmatchIndex(text, -1) {
 			start, end := firstGroup(m)
 			name := text[start:end]
-			if name == "secret" || !futago.IsCredentialName(name) { // --secret names a stored one
+			if name == "secret" || name == "secret-id" || !futago.IsCredentialName(name) { // these options name a stored one
 				continue
 			}
 			if value := commandValue().FindStringSubmatchIndex(text[m[1]:]); value != nil {

@@ -13,7 +13,9 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/task"
@@ -113,9 +115,9 @@ func (a *alarm) observe(ctx context.Context) {
 		a.lost = time.Now()
 	case open == 0 && time.Since(a.lost) >= quorumGrace:
 		advice := alertfact.SeeStatus.New()
-		if closed != nil {
+		if closed != nil && !fact.Is(fact.InError(closed), clusterfact.Starting) {
 			advice = alertfact.DatabaseClosed.New()
-		} else if a.env.QuorumAdvice != nil {
+		} else if closed == nil && a.env.QuorumAdvice != nil {
 			advice = cmp.Or(a.env.QuorumAdvice(ctx), advice)
 		}
 		s = alert.System(s.Name, s.Key, alert.Critical, alertfact.NoQuorum.New(a.env.Member, advice))

@@ -15,7 +15,7 @@ import (
 // maxFamily is how many sessions with one root are read.
 const maxFamily = 200
 
-// family returns a session and those that have the same root, the nearest first.
+// family returns a session, those that have the same root, and those whose results they keep, the nearest first.
 func (f Finder) family(ctx context.Context, id string) (sessions []futago.JobSession, _ error) {
 	queue, seen := []string{id}, map[string]bool{"": true}
 	for ; len(queue) > 0 && len(sessions) < maxFamily; queue = queue[1:] {
@@ -33,6 +33,9 @@ func (f Finder) family(ctx context.Context, id string) (sessions []futago.JobSes
 		sessions = append(sessions, start)
 		parent, _, _ := strings.Cut(start.Trigger.Run, "~")
 		queue = slices.Insert(queue, 1, parent)
+		for i := range start.Kept { // an earlier attempt has found those values
+			queue = append(queue, start.Kept[i].From)
+		}
 		if startsOthers(&start.Unit.Job) {
 			children, err := f.Store.ChildSessions(ctx, start.ID)
 			if err != nil {

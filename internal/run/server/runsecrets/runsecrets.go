@@ -75,11 +75,12 @@ func (f Finder) ToStore(ctx context.Context, r futago.RunResult) (futago.RunResu
 	return masked, nil
 }
 
-// Values returns the secrets of a stored run's order, and of all sessions that have the same root as its own.
+// Values returns the secrets of a stored run's order and node, and of all sessions that have the same root as its own.
 func (f Finder) Values(ctx context.Context, run *futago.Run) ([]string, error) {
 	order := run.Batch.Order
 	order.Input = "" // input may be any text, such as a script
-	holders := []any{order}
+	node, _ := f.Machine.Index().Node(run.Facility)
+	holders := []any{order, node.Variables}
 	sessions, err := f.family(ctx, order.Session)
 	if err != nil {
 		return nil, err
