@@ -38,6 +38,7 @@ func TestJobsUnderFaults(t *testing.T) {
 			}
 			m := &netMaker{Rand: rand.New(rand.NewPCG(uint64(seed), 0x6a6f6273)), hosts: hosts}
 			unit := m.make("net", 200)
+			unit.Parallel = true
 
 			began := time.Now()
 			id := f.begin(unit)

@@ -231,7 +231,7 @@ func TestPlantedSecrets(t *testing.T) {
 			search(route+"/test", reply)
 		}
 	}
-	s.monitorAlerts(at, false, "basic", "http", "nagios", "prometheus", "samba", "scrape", "site", "sql", "steps", "values")
+	s.monitorAlerts(at, false, "basic", "http", "nagios", "prometheus", "samba", "scrape", "site", "sql", "steps", "values", "variable")
 	admin.await("alerts?name=job-failed", "stdout")
 	admin.await("status", "the latest backup was written")
 	s.require("messages", func() error {

@@ -223,7 +223,7 @@ func (s Service) SetTriggers(ctx context.Context, a service.Actor, list []futago
 		}
 		return sealed, err
 	})
-	if err == nil {
+	if err == nil && stored != nil { // a repeated request changes nothing
 		s.followEdits(ctx, a, stored, list)
 	}
 	return nil, err
