@@ -24,22 +24,22 @@ func TestIdentitiesAndSecretsAcrossUpgrade(t *testing.T) {
 	tier.Lab(t)
 	old, current := binaries(t, release.Latest, "")
 	s := newSite(t, old)
-	startAgent := func(name, host, token string) {
-		s.write(name+".toml", fmt.Sprintf("data_dir = %q\nhost_name = %q\nawake_port = 0\n", s.path(name), host))
-		s.run(old, "agent enrol --config "+name+".toml "+s.run(old, "token agent --dir a "+token))
+	startAgent := func(name, host string, nodes ...string) {
+		s.write(name+".toml", fmt.Sprintf("data_dir = %q\nhost_name = %q\nfacilities = ['%s']\nawake_port = 0\n", s.path(name), host, strings.Join(nodes, "', '")))
+		s.run(old, "agent enrol --config "+name+".toml "+s.run(old, "token agent --dir a --facility "+strings.Join(nodes, ",")))
 		s.spawn(name, old, "agent run --config "+name+".toml")
 	}
 	s.run(old, "node set tokyo-db1 --platform linux --host db1 --address 127.0.0.1 --var db_password=of-the-node --dir a")
 	s.run(old, "node set cloud-db1 --platform linux --host db1 --address 127.0.0.1 --dir a")
 	s.run(old, "node set fs1 --platform linux --host fs1 --address 127.0.0.1 --dir a")
 	s.run(old, "node set share --platform linux --host fs1 --host fs2 --address 127.0.0.1 --dir a")
-	startAgent("tokyo", "db1", "--facility tokyo-db1")
-	startAgent("cloud", "db1", "--facility cloud-db1")
-	startAgent("files", "fs1", "--facility fs1,share")
+	startAgent("tokyo", "db1", "tokyo-db1")
+	startAgent("cloud", "db1", "cloud-db1")
+	startAgent("files", "fs1", "fs1", "share")
 	wantHosts := func(bin string) {
 		for node, agent := range map[string]string{"tokyo-db1": "tokyo", "cloud-db1": "cloud", "fs1": "files", "share": "files"} {
-			s.write("where.sh", "echo $PPID; ps -o ppid= -p $PPID")
-			if out := s.run(bin, "run "+node+" --script where.sh --dir a"); !strings.Contains(out, fmt.Sprint(s.procs[agent].Process.Pid)) {
+			s.write("where.sh", `p=$$; while [ "$p" -gt 1 ]; do ps -o args= -p $p; p=$(($(ps -o ppid= -p $p))); done`)
+			if out := s.run(bin, "run "+node+" --script where.sh --dir a"); !strings.Contains(out, "--config "+agent+".toml") {
 				t.Errorf("%s is not served by %s: %s", node, agent, out)
 			}
 		}

@@ -135,7 +135,7 @@ func (s *site) setSampleNeeds() {
 	s.putSample("/api/v1/nodes/base", `{"id":"base","platform":"linux","addresses":["127.0.9.1"]}`)
 	s.putSample("/api/v1/nodes/parent", `{"id":"parent","platform":"linux","addresses":["127.0.9.2"]}`)
 	s.putSample("/api/v1/channels/base", `{"name":"base","webhook":{"url":"http://127.0.0.1:1/"}}`)
-	s.putSample("/api/v1/jobs/base-unit", `{"id":"base-unit","variables":[{"name":"V","type":"secret","ask":"?"}],"jobs":[{"id":"j","approval":{"question":"q"}}]}`)
+	s.putSample("/api/v1/jobs/base-unit", `{"id":"base-unit","alone":true,"variables":[{"name":"V","type":"secret","ask":"?"}],"jobs":[{"id":"j","approval":{"question":"q"}}]}`)
 }
 
 // setSamples stores a sample of each selected kind.
@@ -155,6 +155,9 @@ func (s *site) setSamples(selected func(resource.Info) bool) (objects []storedSa
 		}
 		if k == kinds.Scopes { // node show then lists a scope
 			doc = strings.Replace(doc, "{", `{"nodes":["x"],`, 1)
+		}
+		if k == kinds.JobUnits { // the upgrade writes parallel into any other unit, as the changelog says
+			doc = strings.Replace(doc, "{", `{"alone":true,`, 1)
 		}
 		if info.Plural == "fence-devices" { // its agent is absent, which would cost a manager's host its full redundancy
 			doc = strings.Replace(doc, `"host":"b"`, `"host":"base"`, 1)
