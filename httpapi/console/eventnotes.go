@@ -16,9 +16,9 @@ func (c *console) mayNote(who Caller) bool {
 }
 
 func (c *console) eventRows(ctx context.Context, who Caller, events ...futago.Event) (rows []eventRow, err error) {
-	notes, selectable := make([]eventnote.View, len(events)), c.mayNote(who)
-	reader := c.o.Services.Alerts
-	if notes, err = reader.EventNotes(ctx, events); err != nil {
+	selectable := c.mayNote(who)
+	notes, err := c.o.Services.Alerts.EventNotes(ctx, events)
+	if err != nil {
 		return nil, err
 	}
 	for i, e := range events {

@@ -66,10 +66,11 @@ func (s agentService) admitHost(ctx context.Context, a *futago.Agent, token *fut
 }
 
 func lookAlikeError(other *futago.Agent) error {
-	replace := "futago token agent --replace"
+	words := []string{"futago token agent --replace"}
 	for _, id := range other.Facilities {
-		replace += " --facility " + string(id)
+		words = append(words, "--facility", string(id))
 	}
+	replace := strings.Join(words, " ")
 	return futago.Errorf(futago.CodeConflict, "agent %s (%s) has this host's name and addresses", other.Name, other.ID).
 		WithAction("for a reinstalled host, use %s, or run futago agents remove %s; for another host, use futago token agent --facility NODE", replace, other.ID)
 }

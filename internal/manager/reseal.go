@@ -107,7 +107,7 @@ func (p *resealPass) objects(ctx context.Context) error {
 				n /= 2
 			}
 			var e catalog.Editor
-			if e, err = p.m.services.Editor(service.Actor(p.actor())); err == nil {
+			if e, err = p.m.services.Editor(p.actor()); err == nil {
 				err = e.Rewrite(ctx, &b)
 			}
 			docs = docs[n:]

@@ -87,7 +87,7 @@ func TestLosingAccess(t *testing.T) {
 	token.do(201, "POST", "agent-tokens", `{}`)
 	admin.do(200, "PUT", "users/ann?revoke_tokens=true", `{"role":"viewer"}`)
 	token.do(401, "GET", "whoami", "")
-	if list, _ := admin.do(200, "GET", "agent-tokens", ""); strings.Contains(list, "created_by") {
+	if list, _ := admin.do(200, "GET", "agent-setup", ""); strings.Contains(list, "created_by") {
 		t.Errorf("an enrolment token of hers is left: %s", list)
 	}
 }

@@ -71,7 +71,7 @@ func TestIdentitiesAndSecretsAcrossUpgrade(t *testing.T) {
 	s.until(stranger, current, "alerts --dir a")
 	send(relay, "after")
 	s.until(ran+"\n"+ran, "cat", "ran")
-	s.until("job dump", current, "status --dir a")
+	s.until("job unit dump", current, "status --dir a")
 
 	s.run(current, "export site --dir a")
 	shown := s.run("grep", "-rh . site") + s.run(current, "job run dump --wait --dir a") + s.run(current, "node show tokyo-db1 --dir a")

@@ -21,11 +21,11 @@ type Site struct {
 	TimeZone string `json:"time_zone" doc:"The IANA zone of whatever names none, such as Asia/Tokyo."`
 }
 
-const (
-	// Class stores the one [Site], under SiteName.
-	Class    record.Class[Site] = "site"
-	SiteName                    = "default"
-)
+// Class stores the one [Site].
+const Class record.Class[Site] = "site"
+
+// SiteName is its name.
+const SiteName = "default"
 
 // Zone is the name of the site's time zone. It is empty if an upgraded site has none yet.
 type Zone string

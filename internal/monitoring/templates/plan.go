@@ -235,7 +235,3 @@ func (p *planner) checkUnset() error {
 	}
 	return nil
 }
-
-func errTaken(monitor string, on futago.FacilityID) error {
-	return futago.Errorf(futago.CodeConflict, "monitor %q already runs on %s", monitor, on).WithAction("rename that monitor")
-}

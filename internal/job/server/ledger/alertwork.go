@@ -12,7 +12,7 @@ import (
 func (l Ledger) AlertWork(ctx context.Context, ids []uint64) (list []work.UnfinishedWork, _ error) {
 	var subjects []alert.Subject
 	for _, id := range ids {
-		a, found, err := alert.Live.Get(ctx, l.Replica.Records(), alert.DocName(id))
+		a, found, err := alert.Live.Get(ctx, l.Records(), alert.DocName(id))
 		if err != nil {
 			return nil, err
 		}

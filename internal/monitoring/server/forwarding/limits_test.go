@@ -35,9 +35,9 @@ func perPeriod(requests int, period time.Duration, status int) limit {
 }
 
 // during gives a status from one minute to another, and then has a limit.
-func during(from, to time.Duration, status int, then limit) limit {
+func during(from, to float64, status int, then limit) limit {
 	return func(n int, at time.Duration, header http.Header) int {
-		if at >= from*time.Minute && at < to*time.Minute {
+		if at.Minutes() >= from && at.Minutes() < to {
 			return status
 		}
 		return then(n, at, header)
