@@ -326,7 +326,8 @@
       if (plural === "nodes") value.scopes ??= []; // otherwise they would stay
       if (plural === "users" && name) {
         const change = { role: value.role.join(), password: value.password, disabled: !!value.disabled };
-        if (!(await withTokenChoice((query) => call("PUT", pathOf(name) + query, change, unchanged)))) return page.report();
+        if (!(await withTokenChoice((query) => call("PUT", pathOf(name) + query, change, unchanged))))
+          return page.report();
       } else if (plural === "users")
         await call("POST", plural, { name: value.name, role: value.role.join(), password: value.password });
       else await (name ? call("PUT", pathOf(name), value, unchanged) : page.create(plural, key, value));
@@ -348,7 +349,8 @@
         ))
       )
         return page.report();
-      if (!(await withTokenChoice((query) => call("DELETE", pathOf(name) + query, null, unchanged)))) return page.report();
+      if (!(await withTokenChoice((query) => call("DELETE", pathOf(name) + query, null, unchanged))))
+        return page.report();
       page.warnings.length = 0;
       await page.done(t("Removed {}.", name), data.home || list);
     }
