@@ -3,6 +3,7 @@ package httpapi
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,8 +15,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/internal/site/service"
-	"github.com/futago/futago/internal/task"
 )
 
 const (
@@ -66,7 +65,9 @@ func (w write) revokeEnrolment(ctx context.Context, own issued) error {
 		return nil
 	}
 	for _, id := range own.enrolment {
-		who := service.Actor{Name: w.who.Name, Proposal: task.NewID()}
+		who := w.who // each revocation is a proposal of its own
+		sum := sha256.Sum256(append(who.Proposal[:], id...))
+		copy(who.Proposal[:], sum[:])
 		if err := w.to.Agents.RevokeEnrolmentToken(resource.WithRequest(ctx, &resource.Request{}), who, id); err != nil {
 			return fmt.Errorf("the user is changed, but enrolment token %s is still valid: %w", id, err)
 		}
