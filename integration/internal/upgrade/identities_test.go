@@ -12,11 +12,12 @@ import (
 
 const unitWithPasswords = `
 id: dump
+alone: true
 variables: [{name: DB_PASSWORD, value: of-the-unit}]
 jobs:
   - id: a
     on: tokyo-db1
-    run: {command: 'PGPASSWORD=in-the-command sh -c ''echo "$PGPASSWORD $A $B" | tee -a ran''', env: {A: "{{DB_PASSWORD}}", B: "{{node.db_password}}"}}
+    run: {command: 'PGPASSWORD=in-the-command sh -c ''echo "$PGPASSWORD $A $B" >>ran; cat ran''', env: {A: "{{DB_PASSWORD}}", B: "{{node.db_password}}"}}
 `
 
 // A site of the previous release has a relay, twins behind NAT, a node that floats, and passwords in clear.
@@ -46,7 +47,7 @@ func TestIdentitiesAndSecretsAcrossUpgrade(t *testing.T) {
 	}
 	wantHosts(old)
 
-	s.write("dump.yaml", strings.Replace(unitWithPasswords, "tee -a ran", "tee -a "+s.path("ran"), 1))
+	s.write("dump.yaml", strings.ReplaceAll(unitWithPasswords, "ran", s.path("ran")))
 	s.write("trigger.yaml", "{name: full, start: {unit: dump}, event: {pattern: disk full, from: [fs1]}}")
 	s.run(old, "job set dump.yaml --dir a")
 	s.run(old, "trigger set trigger.yaml --dir a")

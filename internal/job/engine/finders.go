@@ -14,7 +14,7 @@ import (
 func (s *session) failedFinder(i int) int {
 	for _, k := range s.jobs[i].finders {
 		finder := &s.jobs[k]
-		if finder.State == futago.JobEnded && !batch.Succeeded(&finder.SessionJob) && s.followsFailure(k) && !s.admitsFailure(i, k) {
+		if finder.State == futago.JobEnded && !batch.Succeeded(&finder.SessionJob) && s.followsFailure(k, map[int]bool{}) && !s.admitsFailure(i, k) {
 			return k
 		}
 	}
@@ -22,15 +22,49 @@ func (s *session) failedFinder(i int) int {
 }
 
 // followsFailure reports whether a job has failed, or a failure has made it or a net around it unmet.
-func (s *session) followsFailure(k int) bool {
-	seen := make([]bool, len(s.jobs))
-	for s.weight(k, seen) != futago.JobAbnormal {
-		k = s.jobs[k].parent
-		if k < 0 || s.jobs[k].Reason != futago.JobUnmet {
-			return false
+// It looks only at what has ruled the job out, because its other predecessors may end in any order.
+func (s *session) followsFailure(k int, seen map[int]bool) bool {
+	j := &s.jobs[k]
+	if seen[k] {
+		return false
+	}
+	seen[k] = true
+	if j.unfinished() && s.recovers() || j.Status == futago.JobAbnormal {
+		return true
+	}
+	follows := func(earlier int) bool { return s.followsFailure(earlier, seen) }
+	if j.Status == "" {
+		causes := s.ruledOutBy(j.def.When)
+		if causes == nil && j.Reason == futago.JobUnmet {
+			causes = slices.DeleteFunc(slices.Clone(j.finders), func(finder int) bool { return s.jobs[finder].State != futago.JobEnded })
+		}
+		if slices.ContainsFunc(causes, follows) {
+			return true
 		}
 	}
-	return true
+	return j.parent >= 0 && s.jobs[j.parent].Reason == futago.JobUnmet && follows(j.parent)
+}
+
+// ruledOutBy returns the jobs whose ends keep a condition from being met, or nil if no ends do.
+func (s *session) ruledOutBy(w *futago.JobCondition) (jobs []int) {
+	if w == nil {
+		return nil
+	}
+	for n := range w.All {
+		jobs = append(jobs, s.ruledOutBy(&w.All[n])...)
+	}
+	for n := range w.Any {
+		causes := s.ruledOutBy(&w.Any[n])
+		if causes == nil {
+			return nil
+		}
+		jobs = append(jobs, causes...)
+	}
+	k, known := s.index[w.Job]
+	if known && w.Unit == "" && decides(w, &s.jobs[k].SessionJob) && !fits(w, &s.jobs[k].SessionJob) {
+		jobs = append(jobs, k)
+	}
+	return jobs
 }
 
 // admitsFailure reports whether job i, or a net around it, asks for the way in which job k or a net around that has failed.
