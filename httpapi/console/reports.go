@@ -41,7 +41,7 @@ func (c *console) reportForm(r *http.Request) (f reportForm, err error) {
 	} else if !f.Values.Has("period") {
 		f.Values.Set("period", "30d")
 	}
-	f.Period, err = report.ParsePeriod(f.Values.Get("period"), f.Values.Get("from"), f.Values.Get("to"), c.localNow(r))
+	f.Period, err = report.ParsePeriod(f.Values.Get("period"), f.Values.Get("from"), f.Values.Get("to"), c.siteNow(r))
 	return f, err
 }
 

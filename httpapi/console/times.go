@@ -26,6 +26,16 @@ func (c *console) localNow(r *http.Request) time.Time {
 	return c.o.Now().UTC()
 }
 
+// siteNow returns the time in the site's zone, so that every reader gets the same month. A site without one has the reader's.
+func (c *console) siteNow(r *http.Request) time.Time {
+	site, _ := c.o.Services.Calendars.TimeZone(r.Context()) // the page reports a replica that cannot be read
+	location, err := zone.Load(string(site))
+	if site == "" || err != nil {
+		return c.localNow(r)
+	}
+	return c.o.Now().In(location)
+}
+
 // parseTime reads a time in the zone of now, or a duration that reaches back from now.
 func parseTime(s string, now time.Time) (time.Time, error) {
 	if s == "" {

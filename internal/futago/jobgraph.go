@@ -226,3 +226,16 @@ func (c *JobCommand) Passes(variable string) bool {
 	}
 	return false
 }
+
+// NeedsFoundValue reports whether a condition of a job would be met by a pattern that has found nothing,
+// although the job does not ask for an empty value.
+func (u *JobUnit) NeedsFoundValue(j *Job, w *JobCondition) bool {
+	isFound := func(v JobVariable) bool { return v.Name == w.Variable && v.Job != "" && v.Value == nil }
+	needs := w.Not != nil && *w.Not != "" && slices.ContainsFunc(u.Variables, isFound)
+	j.When.Each(func(other *JobCondition) {
+		asksForEmpty := other.Variable == w.Variable && other.Is != nil && *other.Is == ""
+		rulesOutEmpty := other.Variable == w.Variable && other.Not != nil && *other.Not == ""
+		needs = needs && !asksForEmpty && !rulesOutEmpty
+	})
+	return needs
+}

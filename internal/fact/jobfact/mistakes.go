@@ -27,5 +27,8 @@ var (
 		"トリガー {trigger} の本日の実行は {at} のままです。実行しない場合は futago trigger cancel {trigger} next を使ってください")
 	BeginsTomorrow = declare("begins-tomorrow", "trigger", "today's work is planned or done, so the new schedule of trigger {trigger} begins tomorrow",
 		"本日の作業は予定済みまたは実行済みのため、トリガー {trigger} の新しいスケジュールは明日から適用されます")
+	DayHadItsRun = declare("day-had-its-run", "trigger day session unit",
+		"trigger {trigger} starts nothing for {day}, because an earlier schedule has started session {session} for that day; to repeat it, use futago job run {unit} --day {day} --again",
+		"{day} の分は以前のスケジュールがセッション {session} を開始済みのため、トリガー {trigger} は何も開始しません。再実行するには futago job run {unit} --day {day} --again を使ってください")
 	MovesWithSite = declare("moves-with-site", "zone names", "these name no time zone, and now follow {zone}: {names}", "次のものはタイムゾーンの指定がないため、今後は {zone} に従います: {names}")
 )

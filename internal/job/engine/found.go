@@ -225,6 +225,9 @@ func (s *session) undecidable(i int) (err error) {
 		if err == nil && w.Variable != "" {
 			err = s.unusable(w.Variable)
 		}
+		if err == nil && s.SafeDefaults && s.Unit.NeedsFoundValue(s.jobs[i].def, w) {
+			_, err = s.variable(w.Variable, nil)
+		}
 	})
 	return err
 }

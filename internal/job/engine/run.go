@@ -221,7 +221,7 @@ func (e *Engine) ended(res *futago.RunResult) {
 	case res.End == futago.RunExited:
 		value = res.ExitCode
 		status = s.statusOf(j.def, value)
-		detail = s.explainExit(j.def, status, value, detail)
+		detail = s.explainExit(j.def, status, res, detail)
 		r.Output = s.capture(i, n, res)
 	case res.End == futago.RunIndeterminate && j.def.IfUnknown != nil:
 		value = *j.def.IfUnknown

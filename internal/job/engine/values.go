@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/insert"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // applySafeDefaults refuses a script that would print a variable's braces, and encodes the values
@@ -65,11 +66,22 @@ func (s *session) namesFoundFile(def *futago.Job) (isFound bool) {
 // brokenPipe is the exit code of a command that SIGPIPE has ended.
 const brokenPipe = 141
 
-// explainExit names the cause of an exit code that only pipefail brings out.
-func (s *session) explainExit(def *futago.Job, status futago.JobStatus, value int, detail string) string {
+// answersByExitCode matches the programs that exit with 1 and print no error when their answer is no.
+var answersByExitCode = lazy.MustCompile(`\b([ef]?grep|diff|cmp)\b`)
+
+// explainExit names the cause of an exit code that only -e or pipefail brings out.
+func (s *session) explainExit(def *futago.Job, status futago.JobStatus, res *futago.RunResult, detail string) string {
 	isStrict := s.SafeDefaults && def.Run != nil && def.Run.IsStrict()
-	if !isStrict || value != brokenPipe || status == futago.JobNormal || detail != "" {
+	if !isStrict || status == futago.JobNormal || detail != "" {
 		return detail
 	}
-	return "a command of a pipeline got SIGPIPE, because the next one stopped reading, as head and grep -q do"
+	text := strings.TrimSpace(def.Run.Command + def.Run.Script)
+	failedSilently := res.ExitCode == 1 && res.Stderr.Size == 0
+	switch {
+	case res.ExitCode == brokenPipe:
+		return "a command of a pipeline got SIGPIPE, because the next one stopped reading, as head and grep -q do"
+	case failedSilently && strings.ContainsAny(text, "|\n") && answersByExitCode.MatchString(text):
+		return "a command failed without a message; grep without a match does that, and so does diff with a difference"
+	}
+	return ""
 }

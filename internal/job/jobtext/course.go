@@ -15,6 +15,7 @@ import (
 // Hinemos runs it: side by side, without options for its shell, and decided by its last jobs.
 func KeepEarlierCourse(u *futago.JobUnit) {
 	u.Parallel = !u.Alone
+	admitMissingValues(u)
 	batch.First(&u.Job, func(j *futago.Job) bool {
 		if j.Run != nil && j.Run.Strict == nil && runshell.Affects(j.Run) && dependsOnShell(j.Run) {
 			j.Run.Strict = new(false)
@@ -22,6 +23,19 @@ func KeepEarlierCourse(u *futago.JobUnit) {
 		if j.DecidedBy == nil && slices.ContainsFunc(j.Jobs, mayFollowFailure) {
 			j.DecidedBy = lastJobs(j)
 		}
+		return false
+	})
+}
+
+// admitMissingValues writes out that a pattern without a match meets a condition with not.
+func admitMissingValues(u *futago.JobUnit) {
+	batch.First(&u.Job, func(j *futago.Job) bool {
+		j.When.Each(func(w *futago.JobCondition) {
+			if u.NeedsFoundValue(j, w) {
+				empty := futago.JobCondition{Variable: w.Variable, Is: new(""), UnlessStopped: w.UnlessStopped}
+				*w = futago.JobCondition{Any: []futago.JobCondition{*w, empty}}
+			}
+		})
 		return false
 	})
 }

@@ -46,9 +46,7 @@ func (x *Trigger) CarryOver(before *Trigger, s futago.TriggerState, lastDue, now
 	if x.schedule == nil || x.Disabled || before.schedule == nil || before.Disabled {
 		return nil, nil
 	}
-	year, month, day := x.local(now).Date()
-	midnight := time.Date(year, month, day, 0, 0, 0, 0, x.Zone())
-	tomorrow := midnight.AddDate(0, 0, 1)
+	midnight, tomorrow := x.dayAround(now)
 	was, next := before.Plan(midnight, tomorrow, 2), x.Plan(midnight, tomorrow, 2)
 	if len(was) != 1 || len(next) != 1 || was[0].Equal(next[0]) || batch.IndexOf(s.Changes, next[0]) >= 0 {
 		return nil, nil
@@ -65,6 +63,19 @@ func (x *Trigger) CarryOver(before *Trigger, s futago.TriggerState, lastDue, now
 		return &old, jobfact.KeepsToday.New(x.Name, clock(x.local(old.At)))
 	}
 	return nil, nil
+}
+
+// dayAround returns the midnights before and after a time, in the schedule's zone.
+func (x *Trigger) dayAround(t time.Time) (from, until time.Time) {
+	year, month, day := x.local(t).Date()
+	from = time.Date(year, month, day, 0, 0, 0, 0, x.Zone())
+	return from, from.AddDate(0, 0, 1)
+}
+
+// IsOnlyRunOfDay reports whether the schedule has no other due time on the day of one.
+func (x *Trigger) IsOnlyRunOfDay(due time.Time) bool {
+	from, until := x.dayAround(due)
+	return len(x.Plan(from, until, 2)) == 1
 }
 
 // EarlyClocks finds the times of day in a unit that have always passed when the schedule starts

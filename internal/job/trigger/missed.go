@@ -21,7 +21,7 @@ func (s *Step) missDue(x *Trigger, latest []time.Time, count int, obstacle *futa
 		s.miss(x, x.dueValues(due), due, obstacle)
 	}
 	if count > len(latest) {
-		s.add(workfact.Unrecorded.New(x.Name, obstacle))
+		s.Add(workfact.Unrecorded.New(x.Name, obstacle))
 	}
 }
 

@@ -272,7 +272,7 @@ func (s *Step) leave(x *Trigger, now Now, values map[string]string, why string) 
 	if l.Count <= work.MaxSkipped {
 		s.miss(x, values, s.Due, fact.Sentence(why))
 	} else if l.Count == work.MaxSkipped+1 {
-		s.add(workfact.Unrecorded.New(x.Name, fact.Sentence(why)))
+		s.Add(workfact.Unrecorded.New(x.Name, fact.Sentence(why)))
 	}
 	s.State.LeftOut, s.State.Problem, s.Left = &l, "a start was skipped: "+why, true
 }
@@ -296,20 +296,21 @@ func (x *Trigger) Tell(s futago.TriggerState, now Now) Step {
 	reasons := map[string]string{"schedule": "due times", "event": "events", "file": "files"}[x.Kind()]
 	step.report(x, "%d %s were skipped since %s: %s", l.Count, reasons, clock(l.Since), l.Why)
 	if l.Count > work.MaxSkipped+1 { // the alert may have ended since the first of them
-		step.add(workfact.Unrecorded.New(x.Name, fact.Sentence(l.Why)))
+		step.Add(workfact.Unrecorded.New(x.Name, fact.Sentence(l.Why)))
 	}
 	return step
 }
 
 func (s *Step) report(x *Trigger, format string, args ...any) {
-	s.add(runfact.TriggerReport.New(x.Name, fact.Sentence(fmt.Sprintf(format, args...))))
+	s.Add(runfact.TriggerReport.New(x.Name, fact.Sentence(fmt.Sprintf(format, args...))))
 }
 
 // missed reports that a start did not take place.
 func (s *Step) missed(x *Trigger, format string, args ...any) {
-	s.add(runfact.StartMissed.New(x.Name, fact.Sentence(fmt.Sprintf(format, args...))))
+	s.Add(runfact.StartMissed.New(x.Name, fact.Sentence(fmt.Sprintf(format, args...))))
 }
 
-func (s *Step) add(report *futago.Fact) {
+// Add adds a report.
+func (s *Step) Add(report *futago.Fact) {
 	s.Reports, s.Facts = append(s.Reports, fact.Text(report)), append(s.Facts, report)
 }

@@ -66,8 +66,11 @@ func bourneShell(o *futago.RunOrder) (shell string, ok bool) {
 
 const (
 	// defaultShell is bash if the host has it, because dash may lack pipefail. The job's PATH need not lead to it.
-	defaultShell = `"$(PATH=$PATH:/bin:/usr/bin:/usr/local/bin; command -v bash || echo /bin/sh)"`
-	withPipefail = `if "$1" -o pipefail -c : 2>/dev/null; then set -- "$1" -o pipefail; fi`
+	defaultShell = `"$(` + findBash + ` || echo /bin/sh)"`
+	findBash     = `PATH=$PATH:/bin:/usr/bin:/usr/local/bin; command -v bash`
+	withPipefail = `if "$1" -o pipefail -c : 2>/dev/null; then set -- "$1" -o pipefail; `
+	// orBashAsSh stands in for an sh that lacks pipefail. With xpg_echo, echo reads backslashes as that of dash does.
+	orBashAsSh = `elif (` + findBash + `) >/dev/null; then set -- "$(` + findBash + `)" -O xpg_echo -o pipefail; `
 )
 
 // strictCommand returns a line for sh that runs the order's command, or that is followed by its script's path.
@@ -76,8 +79,13 @@ func strictCommand(shell string, o *futago.RunOrder) string {
 	if shell != "" {
 		chosen = unixscript.Quote(shell)
 	}
-	line := "set -- " + chosen + "; " + withPipefail + `; exec "$@"`
-	if strings.Contains(strings.TrimSpace(cmp.Or(o.Script, o.Command)), "\n") {
+	text := strings.TrimSpace(cmp.Or(o.Script, o.Command))
+	line := "set -- " + chosen + "; " + withPipefail
+	if path.Base(shell) == "sh" && strings.Contains(text, "|") {
+		line += orBashAsSh
+	}
+	line += `fi; exec "$@"`
+	if strings.Contains(text, "\n") {
 		line += " -e"
 	}
 	if o.Script != "" {

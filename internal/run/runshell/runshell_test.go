@@ -25,6 +25,8 @@ func TestExitCodes(t *testing.T) {
 		"two lines":         {futago.RunOrder{Command: twoLines}, 1},
 		"a pipeline":        {futago.RunOrder{Command: "no-such-dump | cat"}, 127},
 		"SHELL":             {futago.RunOrder{Command: "(exit 3) &>>/dev/null", Env: map[string]string{"SHELL": "bash"}}, 3},
+		"SHELL=/bin/sh":     {futago.RunOrder{Command: "no-such-dump | cat", Env: map[string]string{"SHELL": "/bin/sh"}}, 127},
+		"a script for sh":   {futago.RunOrder{Script: "no-such-dump | cat", Command: "sh"}, 127},
 		"one line":          {futago.RunOrder{Command: `false; test $? = '1'`}, 0},
 		"set +e":            {futago.RunOrder{Script: "set +e\n" + twoLines}, 0},
 		"a #! line":         {futago.RunOrder{Script: "#!/bin/sh\n" + twoLines}, 0},

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/internal/resource/tzdata/zone"
 	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/human"
 )
@@ -21,28 +22,34 @@ type ReportCmd struct {
 
 type reportFlags struct {
 	Period string `help:"today, yesterday, this-month, last-month, a month like 2026-11, a date, or a duration like 7d. Default: 30d."`
-	From   string `help:"Start at this local date or time, or this long ago."`
+	From   string `help:"Start at this date or time in the site's zone, or this long ago."`
 	To     string `help:"End at this time, or after this date. Default: now."`
 	CSV    bool   `name:"csv" help:"Write CSV."`
 }
 
-// printReport requests a report for the period in this host's zone. period is that of *out.
+// printReport requests a report for the period in the site's zone, or else this host's. period is that of *out.
 func printReport[R interface{ CSV() []byte }](e *cli.Env, f reportFlags, path string, q url.Values, out *R, period *report.Period, show func(*aligned.Writer)) error {
-	p, err := report.ParsePeriod(f.Period, f.From, f.To, time.Now())
-	if err != nil {
-		return err
-	}
-	q.Set("from", p.From.Format(time.RFC3339Nano))
-	q.Set("to", p.To.Format(time.RFC3339Nano))
 	c, err := e.Client()
 	if err != nil {
 		return err
 	}
 	defer c.Close()
+	home := time.Local
+	if site := cli.SiteZone(e, c); site != "" {
+		if home, err = zone.Load(string(site)); err != nil {
+			return err
+		}
+	}
+	p, err := report.ParsePeriod(f.Period, f.From, f.To, time.Now().In(home))
+	if err != nil {
+		return err
+	}
+	q.Set("from", p.From.Format(time.RFC3339Nano))
+	q.Set("to", p.To.Format(time.RFC3339Nano))
 	if err := c.Get(e.Ctx, path, q, out); err != nil {
 		return err
 	}
-	period.From, period.To = period.From.Local(), period.To.Local()
+	period.From, period.To = period.From.In(home), period.To.In(home)
 	if f.CSV {
 		_, err := e.Out.Write((*out).CSV())
 		return err

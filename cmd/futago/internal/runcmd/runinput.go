@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/run/runshell"
+	"github.com/futago/futago/internal/text/lazy"
 	"github.com/futago/futago/internal/text/unixscript"
 )
 
@@ -24,9 +25,12 @@ func readInput() ([]byte, error) {
 	return input, nil
 }
 
+// splitByShell matches a word with white space, or with an operator inside it, such as a|b. It spares 2>&1 and >file.
+var splitByShell = lazy.MustCompile(`\s|^([^<>|;&\d]|[^<>|;&]{2,})[<>|;&]+[^<>|;&]`)
+
 // checkInput refuses what would not reach the command as it was typed.
 func (c *RunCmd) checkInput() error {
-	spaced := slices.IndexFunc(c.Command, func(word string) bool { return strings.ContainsAny(word, " \t\n") })
+	spaced := slices.IndexFunc(c.Command, splitByShell.MatchString)
 	isBareShell := len(c.Command) == 1 && c.Script == "" && runshell.IsBourne(c.Command[0])
 	switch {
 	case spaced >= 0 && len(c.Command) > 1:

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/calendar/sitezone"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
@@ -77,10 +78,8 @@ func (c *importHinemosCmd) Run(e *cli.Env) error {
 		}
 		kept = nil
 	}
-	link, _ := os.Readlink("/etc/localtime")
-	_, hostZone, _ := strings.Cut(link, "zoneinfo/")
 	result, err := hinemos.Convert(export, hinemos.Options{
-		Nodes: node.Of(site), TimeZone: c.TimeZone, HostZone: cmp.Or(os.Getenv("TZ"), hostZone),
+		Nodes: node.Of(site), TimeZone: c.TimeZone, HostZone: sitezone.OfHost(),
 		MailServer: c.MailServer, MailFrom: c.MailFrom, DisableTriggers: c.DisableTriggers,
 		Now: since.UTC().Truncate(time.Millisecond), StoredRoutes: kept,
 	})

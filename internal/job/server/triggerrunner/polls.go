@@ -3,12 +3,27 @@ package triggerrunner
 import (
 	"context"
 
+	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/engine"
 	"github.com/futago/futago/internal/job/server/ledger"
+	"github.com/futago/futago/internal/job/trigger"
 	"github.com/futago/futago/internal/job/work"
 )
+
+// leavesOut reports whether a due time needs no session. If its day has had one, the step gets a report.
+func (r *Runner) leavesOut(ctx context.Context, a *activeTrigger, js *futago.JobSession, step *trigger.Step) (bool, error) {
+	earlier, err := r.dayHadItsRun(ctx, a, js)
+	if err != nil {
+		return false, err
+	}
+	if earlier == "" {
+		return r.skipsTurn(ctx, a, js)
+	}
+	step.Add(jobfact.DayHadItsRun.New(a.Name, js.Day, earlier, js.Unit.ID))
+	return true, nil
+}
 
 // skipsTurn reports whether a schedule leaves out a due time, because only its latest run counts and an earlier
 // one is still at work. Any other session waits for its turn.

@@ -325,8 +325,7 @@ func (r *Runner) commit(ctx context.Context, a *activeTrigger, step trigger.Step
 	}
 	fail := func(err error) {
 		e.Session, e.State.Session, e.State.Problem = nil, a.state.Session, err.Error()
-		refused := runfact.SessionRefused.New(a.Name, fact.Of(err))
-		step.Reports, step.Facts = append(step.Reports, fact.Text(refused)), append(step.Facts, refused)
+		step.Add(runfact.SessionRefused.New(a.Name, fact.Of(err)))
 		step.Missed = append(step.Missed, work.Miss{Cause: cause, Obstacle: fact.Of(err)})
 	}
 	if step.Start != nil {
@@ -340,7 +339,7 @@ func (r *Runner) commit(ctx context.Context, a *activeTrigger, step trigger.Step
 		}
 		skips := false
 		if err == nil {
-			skips, err = r.skipsTurn(ctx, a, &js)
+			skips, err = r.leavesOut(ctx, a, &js, &step)
 		}
 		switch futago.CodeOf(err) {
 		case "":
