@@ -7,8 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/replica/record"
@@ -18,9 +16,8 @@ const (
 	maxBackoff = 5 * time.Minute
 	maxPause   = 30 * time.Second // between failed heartbeats or renewals
 
-	failingAfter  = 3  // failures of one message that raise channel-failing
-	failingStreak = 10 // or of any messages in a row
-	probeAfter    = 8  // failures in a row
+	suspectAfter = 3 // failures of one message
+	probeAfter   = 8 // failures in a row
 
 	// maxBlindSplits is how often a message is halved while nothing shows that the fault lies in it.
 	maxBlindSplits = 2
@@ -80,7 +77,7 @@ func (s *State) Record(now time.Time, r Attempt) {
 	progress := s.advance(now, q, d, r.Done)
 	if progress || ended {
 		q.receiver.Took()
-		q.hasDelivered, d.failures = true, 0
+		q.hasDelivered, q.outage, d.failures = true, streak{}, 0
 	}
 	if a := s.open[failingChannel(r.Channel)]; a != nil && progress && d.recipients() != nil {
 		a.Partial = true
@@ -138,42 +135,19 @@ func (s *State) delivered(now time.Time, q *queue, d *Delivery) {
 	if !acted { // it shows nothing about the channel
 		return
 	}
-	for _, other := range q.list {
-		if other.failures > 0 && !other.overtaken { // it may have failed in an outage that is over
-			other.overtaken, other.RetryAt = true, time.Time{}
-		}
-	}
+	q.overtake()
 	s.working(now, d.Channel)
 }
 
-// failing raises channel-failing. Partial says that the message has reached some recipients.
-func (s *State) failing(now time.Time, r Attempt, partial bool) {
-	if s.Alone {
-		return
-	}
-	channel, cause := r.Channel, fact.Sentence(r.Error)
-	if r.Credential != "" {
-		cause = alertfact.CheckCredential.New(cause, r.Credential)
-	}
-	subject := failingChannel(channel)
-	partial = partial && (s.open[subject] == nil || s.open[subject].Partial || s.open[subject].Quiet() || s.queueOf(channel).delivers())
-	s.signal(now, Signal{Subject: subject, Priority: Critical}.Saying(alertfact.ChannelFailing.New(channel, cause)))
-	if a := s.open[subject]; a != nil {
-		a.Partial = partial
-	}
-}
-
-// working resolves channel-failing, unless another message still fails, or part of a failed one is untried.
-func (s *State) working(now time.Time, channel string) {
-	doubtful := func(d *Delivery) bool { return d.failures > 0 || d.Order != 0 && d.Attempts == 0 }
-	if !slices.ContainsFunc(s.outbox[channel].list, doubtful) {
-		s.signal(now, Signal{Subject: failingChannel(channel), Priority: OK}.Saying(alertfact.ChannelWorks.New()))
-	}
-}
-
 func (s *State) failed(now time.Time, q *queue, d *Delivery, r Attempt, progress bool) {
+	if d.failures == 0 {
+		d.waited = now.Sub(d.start)
+	}
 	if !progress {
 		d.failures++
+	}
+	if progress && d.recipients() == nil && (r.Verdict == peer.Refused || r.Crashed) { // by its own other alerts
+		d.overtaken = true
 	}
 	wasWorking := q.receiver.Failures == 0
 	q.receiver.Failed(now, r.Failure, &d.doubt)
@@ -183,16 +157,18 @@ func (s *State) failed(now time.Time, q *queue, d *Delivery, r Attempt, progress
 		return
 	}
 	isRefused := r.Verdict == peer.Refused
-	d.suspect = isRefused || d.overtaken && d.failures >= failingAfter
+	d.suspect = isRefused || d.overtaken && d.failures >= suspectAfter
 	isDivisible := len(d.Alerts) > 1 && len(d.Parts) == 0 && !s.traits[d.Channel].PerAlert
 	isUnacceptable := isRefused && !r.Forbidden && d.doubt.Unacceptable() && !isDivisible
-	if d.failures >= failingAfter || q.receiver.Failures >= failingStreak || isUnacceptable {
+	if isUnacceptable {
 		s.failing(now, r, d.recipients() != nil)
+	} else {
+		s.reportFailure(now, q, d, r)
 	}
 	// Without another message to compare it with, only its halves can show where the fault lies.
-	crashesAlone := r.Crashed && d.failures >= failingAfter && d.Order == 0 && q.receiver.Failures == d.failures
+	crashesAlone := r.Crashed && d.failures >= suspectAfter && d.Order == 0 && q.receiver.Failures == d.failures
 	isAtFault := d.suspect && (wasWorking || d.overtaken && !isRefused)
-	mayBeAtFault := crashesAlone || isRefused && d.splits < maxBlindSplits && d.failures >= failingAfter
+	mayBeAtFault := crashesAlone || isRefused && d.splits < maxBlindSplits && d.failures >= suspectAfter
 	switch {
 	case isDivisible && (isAtFault || mayBeAtFault) && s.splittable(d):
 		s.split(now, d, d.Alerts[:len(d.Alerts)/2], d.Alerts[len(d.Alerts)/2:])
@@ -220,7 +196,7 @@ func (s *State) pause(now time.Time, q *queue, d *Delivery, r Attempt) {
 
 // keep stores a message that has failed, unless it has expired. The ends of the problems that then stay untold expire with it.
 func (s *State) keep(now time.Time, q *queue, d *Delivery) {
-	if !s.outdated(now, d) {
+	if !s.outdated(now, q, d) {
 		s.store(Outbox, d)
 		return
 	}
@@ -235,14 +211,17 @@ func (s *State) keep(now time.Time, q *queue, d *Delivery) {
 			s.abandon(now, later)
 		}
 	}
+	if q.isStuck(d) {
+		s.working(now, d.Channel)
+	}
 }
 
-// outdated reports whether a message has failed for too long. One about a problem that persists, or about the
-// end of one, never has, unless another recipient got it.
-func (s *State) outdated(now time.Time, d *Delivery) bool {
+// outdated reports whether a message has failed for too long. One about a problem that persists never has,
+// unless another recipient got it. One about the end of a problem outlasts any outage.
+func (s *State) outdated(now time.Time, q *queue, d *Delivery) bool {
 	isOwed := func(n Notice) bool {
 		isOpen := s.live[n.ID] != nil && s.live[n.ID].Open()
-		return isOpen || n.Priority.Closes()
+		return isOpen || n.Priority.Closes() && !q.isStuck(d)
 	}
 	return now.Sub(d.start) > giveUpAfter && d.failures >= giveUpFailures && (d.recipients() != nil || !slices.ContainsFunc(d.pending(), isOwed))
 }
@@ -265,6 +244,7 @@ func (s *State) finish(now time.Time, d *Delivery) {
 // abandon gives a message up, and says so in an event and in its alerts.
 func (s *State) abandon(now time.Time, d *Delivery) {
 	lost := d.pending()
+	s.outbox[d.Channel].hasAbandoned = true
 	d.Partial = d.Partial || d.recipients() != nil
 	lines := []string{fmt.Sprintf("message %s to channel %s was abandoned: %s", d.ID, d.Channel, d.Error)}
 	for _, n := range lost[:min(len(lost), 10)] {

@@ -129,7 +129,7 @@ func (s *State) Shift(by time.Duration) {
 		}
 	}
 	for _, q := range s.outbox {
-		shift(append(q.receiver.Times(), &q.routine.at)...)
+		shift(append(q.receiver.Times(), &q.routine.at, &q.routine.since, &q.outage.since)...)
 		for _, d := range q.list {
 			shift(&d.RetryAt, &d.start)
 		}

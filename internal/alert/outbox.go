@@ -37,10 +37,11 @@ type Delivery struct {
 	Split *Split `json:"split,omitzero"`
 	Order uint64 `json:"order,omitzero"`
 
-	start     time.Time // At, adjusted for clock steps
-	failures  int       // attempts since the last progress
-	overtaken bool      // the channel accepted another message after this one failed
-	suspect   bool      // the fault seems to lie in this message, not in the channel
+	start     time.Time     // At, adjusted for clock steps
+	waited    time.Duration // from start to the first of its failures
+	failures  int           // attempts since the last progress
+	overtaken bool          // the channel accepted another message after this one failed
+	suspect   bool          // the fault seems to lie in this message, not in the channel
 	doubt     peer.Doubt
 	splits    int // that have led to it
 }
@@ -108,7 +109,9 @@ type queue struct {
 	waiting map[Subject][]*Delivery // those with a pending notice, oldest first
 
 	receiver     peer.Receiver
-	hasDelivered bool // under this leader
+	hasDelivered bool   // under this leader
+	hasAbandoned bool   // since the channel last worked
+	outage       streak // of the messages that no other has overtaken
 	lastFailed   uint64
 	routine      routine
 }
@@ -334,7 +337,8 @@ func (s *State) Retry(channel string) {
 func (s *State) reopen(now time.Time, channel string) {
 	q := s.queueOf(channel)
 	q.receiver.Took()
-	q.hasDelivered = true
+	q.hasDelivered, q.outage = true, streak{}
+	q.overtake()
 	s.Retry(channel)
 	for _, a := range s.live {
 		if i := a.notified(channel); i >= 0 && a.Open() && a.Notified[i].Lost != nil {

@@ -56,16 +56,16 @@ func reject(node string) func(alert.Delivery) alert.Attempt {
 func TestRefusedMessageBlocksOnlyItsSubject(t *testing.T) {
 	w := newWorld(t, pingOnly)
 	w.reply = refuse("a")
-	w.play("a=critical b=warning > ops:b=warning; 1s; 4s; b=ok > ops:b=ok", false)
+	w.play("a=critical b=warning > ops:b=warning; 1s; 4s; b=ok > ops:b=ok; 1m", false)
 	w.shows(1, "failing on ops: 403")
 	w.shows(2, "resolved after 5s")
 	if a := must(alert.Explain(t.Context(), &w.log, 1)); len(a.Notified) > 0 || w.failingChannels() != 1 {
 		t.Errorf("notified: %+v, with %d failing channels", a.Notified, w.failingChannels())
 	}
 	w.play("a=ok", false)
-	w.shows(1, "resolved after 5s, queued")
+	w.shows(1, "resolved after 1m5s, queued")
 	w.reply = nil
-	w.now = w.now.Add(time.Minute)
+	w.now = w.now.Add(5 * time.Minute)
 	w.settle()
 	if len(w.sent) != 2 || w.sent[0].Alerts[0].EndedAt.IsZero() || w.sent[1].Status != alert.Resolved || w.failingChannels() != 0 {
 		t.Errorf("sent %+v", w.sent)

@@ -339,7 +339,9 @@ func (p *policy) routesOf(a *Alert) (routes []*Route, closed string) {
 
 // tells reports whether a channel can carry an alert.
 func (p *policy) tells(a *Alert, channel string) bool {
-	return a.Subject != failingChannel(channel) && p.Traits[channel].Heartbeat == 0
+	// A channel that works reports its own stuck messages.
+	isOwnFailure := a.Subject == failingChannel(channel) && a.Priority != Warning && a.notified(channel) < 0
+	return !isOwnFailure && p.Traits[channel].Heartbeat == 0
 }
 
 // firstNotices returns the channels that must be told of the problem for the first time,

@@ -42,10 +42,10 @@ type Traits struct {
 // routine is the state of a channel's heartbeats or renewals. They are not stored: a new leader
 // begins with one.
 type routine struct {
-	at       time.Time // when the next round is due
-	running  bool
-	alerts   []uint64 // that this round has yet to renew
-	failures int
+	at      time.Time // when the next round is due
+	running bool
+	alerts  []uint64 // that this round has yet to renew
+	streak
 }
 
 // tend does the channels' housekeeping, and reports whether there is more.
@@ -61,7 +61,7 @@ func (s *State) tend(now time.Time) (more bool) {
 		q := s.outbox[channel]
 		s.reportOutbox(now, channel, q)
 		if _, exists := s.traits[channel]; !exists && s.traits != nil {
-			s.signal(now, Signal{Subject: failingChannel(channel), Priority: Removed, Message: "the channel was removed"})
+			s.signal(now, Signal{Subject: failingChannel(channel), Priority: Removed, Message: q.removal()})
 			s.Retry(channel)
 			if len(q.list) == 0 {
 				delete(s.outbox, channel)
@@ -70,6 +70,14 @@ func (s *State) tend(now time.Time) (more bool) {
 		more = more || s.unblock(now, q)
 	}
 	return more
+}
+
+// removal says what the removal of its channel means for a queue.
+func (q *queue) removal() string {
+	if len(q.list) > 0 {
+		return "the channel was removed, and the messages that waited for it are discarded"
+	}
+	return "the channel was removed"
 }
 
 func (s *State) startRoutine(now time.Time, channel string, t Traits) {
@@ -160,9 +168,9 @@ func (s *State) recordRoutine(now time.Time, q *queue, result Attempt) {
 		s.recordTokenRenewal(now, r, result)
 		return
 	case result.Error != "":
-		r.failures++
+		r.add(now)
 		r.running, r.at = false, now.Add(min(max(backoff(r.failures, maxPause), result.RetryAfter), cmp.Or(t.Heartbeat, renewInterval)))
-		if r.failures >= failingAfter && !result.Removed {
+		if r.lasts(now) && !result.Removed {
 			s.failing(now, result, false)
 		}
 		return

@@ -108,7 +108,7 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 	errOutbox := eachDecoded(ctx, r, Outbox, func(d *Delivery) {
 		d.start = d.At
 		if d.Error != "" {
-			d.failures = max(1, d.Attempts-len(d.Parts))
+			d.failures, d.overtaken = max(1, d.Attempts-len(d.Parts)), s.hasStuckMessages(d.Channel)
 		}
 		s.queueOf(d.Channel).add(d)
 	})

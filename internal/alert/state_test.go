@@ -327,7 +327,7 @@ func TestFailingChannel(t *testing.T) {
 	w.play("1m > mail:a=critical mail:a=ok ops:mail=ok", true)
 
 	w.broken = map[string]alert.Attempt{"mail": {Error: "too large", Failure: refusal}}
-	w.play("b=critical > ops:b=critical; 1s; 2s > ops:mail=critical", true)
+	w.play("b=critical > ops:b=critical; 1s; 2s; 57s > ops:mail=critical", true)
 	w.broken = nil
 	w.play("1m > mail:b=critical ops:mail=ok", true)
 }

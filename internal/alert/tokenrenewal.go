@@ -32,9 +32,9 @@ func (s *State) recordTokenRenewal(now time.Time, r *routine, result Attempt) {
 		}
 		return
 	}
-	r.failures++
+	r.add(now)
 	r.at = now.Add(backoff(r.failures, maxBackoff))
-	if r.failures >= failingAfter && !aboutMessages {
+	if r.lasts(now) && !aboutMessages {
 		s.signal(now, Signal{Subject: subject, Priority: Critical}.Saying(alertfact.TokenNotRenewed.New(result.Channel, fact.Sentence(result.Error))))
 	}
 }

@@ -143,6 +143,11 @@ func (s *State) withUnreadParts(_ *Policy, r Result) Result {
 		if hasNoValue && needsValue {
 			r[n].Outcome, r[n].Message = NoData, "the sensor has no reading"
 		}
+		wasRead := !i.last.NoData || len(i.last.Values) > 0
+		hadFaultyState := wasRead && len(i.thresholdProblem().exceeded) == 0
+		if r[n].Outcome == "" && r[n].Unread && hadFaultyState {
+			r[n].Outcome, r[n].Message = NoData, "the sensor has no state"
+		}
 	}
 	return r
 }

@@ -132,7 +132,7 @@ type Item struct {
 	Empty bool `json:"empty,omitempty"`
 	// Incomplete lists the metrics in Values of which another value was unreadable or cut off.
 	Incomplete []string `json:"incomplete,omitempty"`
-	// Unread says that a sensor has no reading to compare with its device's limits.
+	// Unread says that a sensor lacks what its device judges it by: a reading for its limits, or its state.
 	Unread bool `json:"unread,omitempty"`
 	// Estimated says that the values rest on an assumption, so they end no problem that was measured.
 	Estimated bool `json:"estimated,omitempty"`

@@ -20,6 +20,7 @@ func TestVanishedItems(t *testing.T) {
 		"an operator retires it":       {"sensors", "a,b a resolve a a", "- b:unknown? b:removed -"},
 		"an empty slot vanishes":       {"sensors", "a,b:down a", "- -"},
 		"a hot sensor has no reading":  {"sensors", "a:unread a:degraded a:unread a", "- a:warning a:unknown? a:ok"},
+		"a failed fan has no state":    {"sensors", "a:stateless a:failed a:stateless a:stateless a", "- a:critical a:unknown? - a:ok"},
 		"a fan takes another's place":  {"sensors", "a:failed,a a", "a:critical a:removed,a #2:unknown?"},
 		"a disk takes another's place": {"storage", "a:failed,a a", "a:critical a:removed"},
 		"a CPU that was never read":    {"cpu", "none :failed none none", "- :critical :ok -"},
@@ -49,8 +50,12 @@ func TestVanishedItems(t *testing.T) {
 			default:
 				for text := range strings.SplitSeq(step, ",") {
 					text, unread := strings.CutSuffix(text, ":unread")
+					text, isStateless := strings.CutSuffix(text, ":stateless")
 					key, outcome, _ := strings.Cut(text, ":")
-					r = append(r, monitoring.Item{Key: key, Outcome: monitoring.Outcome(outcome), Unread: unread})
+					r = append(r, monitoring.Item{Key: key, Outcome: monitoring.Outcome(outcome), Unread: unread || isStateless})
+					if isStateless {
+						r[len(r)-1] = r[len(r)-1].With("rpm", 900)
+					}
 				}
 			}
 			var changes []string

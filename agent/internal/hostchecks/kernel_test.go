@@ -23,6 +23,12 @@ func md0(state string, degraded int, members ...string) fstest.MapFS {
 	return files(list...)
 }
 
+// uncounted removes the count of missing members.
+func uncounted(array fstest.MapFS) fstest.MapFS {
+	delete(array, "sys/block/md0/md/degraded")
+	return array
+}
+
 // changingFiles lets a check see one state after another.
 type changingFiles struct{ fs.FS }
 
@@ -41,6 +47,9 @@ func TestRAID(t *testing.T) {
 		{md0("clean", 1, first), `^md0 critical .*without sdb1$`},
 		{md0("clean", 1, first, "sdb1:none:faulty", "sdc1:1:spare"), `^md0 warning missing=1 md0 is rebuilding sdc1, 25% done$`},
 		{md0("inactive", 0, "sda1:none:spare"), `^md0 critical .*not usable \(inactive\)$`},
+		{md0("", 0, first), `^md0 unknown .*cannot be read$`},
+		{uncounted(md0("clean", 0, first, "sdb1:1:in_sync")), `^md0 ok missing=0`},
+		{uncounted(md0("clean", 0, first)), `^md0 critical missing=1`},
 		{md0("clear", 0), `^not monitored`},
 	} {
 		root.FS = step.files
@@ -62,6 +71,7 @@ var poolCases = []struct{ state, status, want string }{
 	{"ONLINE", "", `^tank ok missing=0`},
 	{"ONLINE", zpool("none requested"), `^tank ok missing=0`},
 	{"ONLINE", "config:\n\nerrors: 3 data errors, use '-v' for a list\n", `^tank critical missing=0 tank has permanent data errors`},
+	{"ONLINE", "config:\n\nerrors: List of errors unavailable: permission denied\n", `^tank critical missing=0 tank has permanent data errors`},
 	{"SUSPENDED", "", `^tank critical .*not usable \(SUSPENDED\)$`},
 	{"DEGRADED", "", `^tank critical missing=1 tank is degraded$`},
 	{

@@ -78,6 +78,9 @@ func readArray(root fs.FS, name string) (a array, exists bool) {
 			a.rebuilding[slot] = member
 		}
 	}
+	if attribute(root, dir, "degraded") == "" { // a level without redundancy has no such count
+		a.missing = max(0, a.slots-len(a.working))
+	}
 	var done, total float64
 	if n, _ := fmt.Sscanf(attribute(root, dir, "sync_completed"), "%f / %f", &done, &total); n == 2 && total > 0 {
 		a.done = fmt.Sprintf("%d%%", int(100*done/total))
@@ -127,6 +130,8 @@ func (a array) judge(known map[int]string) monitoring.Item {
 	item := monitoring.Item{Key: a.name, Outcome: monitoring.Failed}.With("missing", float64(a.missing))
 	lost := strings.Join(a.lost(known), ", ")
 	switch {
+	case a.state == "":
+		return monitoring.Item{Key: a.name, Outcome: monitoring.NoData, Message: a.name + ": its state cannot be read"}
 	case a.state == "inactive":
 		return item.Saying(alertfact.ArrayDown.New(a.name, a.state, ""))
 	case a.state == "broken":

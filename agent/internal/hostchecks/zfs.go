@@ -100,9 +100,7 @@ func judgePool(name, state, status string, err error) monitoring.Item {
 // hasDataErrors reads the last line of zpool status, such as "errors: 3 data errors, use '-v' for a list".
 func hasDataErrors(status string) bool {
 	_, summary, _ := strings.Cut(status, "\nerrors: ")
-	var count int
-	_, _ = fmt.Sscan(summary, &count) // a healthy pool has words instead
-	return count > 0
+	return summary != "" && !strings.HasPrefix(summary, "No known data errors") // also if their list is unavailable
 }
 
 // degradedPool is what zpool status says about one.

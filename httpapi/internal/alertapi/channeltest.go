@@ -9,12 +9,19 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/service"
 )
 
 func channelTestRoutes(r routes) {
+	rest.Handle(r, huma.Operation{
+		OperationID: "channel-status", Path: alert.ChannelStatusPath, Tags: []string{"alerts"}, Summary: "List the state and the backlog of each channel",
+	}, rest.Only(futago.RoleViewer), func(ctx context.Context, alerts service.Alerts, _ *rest.Consistent) ([]alert.ChannelStatus, error) {
+		return alerts.ChannelStatus(ctx)
+	})
 	schema := r.API.OpenAPI().Components.Schemas.Schema(notify.Channels.Type(), true, "")
 	rest.Do(r, huma.Operation{
 		OperationID: "test-draft-channel", Method: http.MethodPost, Path: "/api/v1/channel-tests", Tags: []string{"alerts"},

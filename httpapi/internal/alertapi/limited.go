@@ -235,6 +235,10 @@ func (v limited) Delivered(context.Context, []string) (map[string]bool, error) {
 	return nil, v.Closed("Delivered")
 }
 
+func (v limited) ChannelStatus(context.Context) ([]alert.ChannelStatus, error) {
+	return nil, v.Closed("ChannelStatus")
+}
+
 func (v limited) ListEventNotes(context.Context, record.Range) ([]eventnote.Note, error) {
 	return nil, v.Closed("ListEventNotes")
 }

@@ -23,6 +23,9 @@ var slackErrors = []string{
 // teamsError is how a connector of Teams reports a failure, with the status 200. It may name the real status.
 var teamsError = lazy.MustCompile(`(?s)^.*Teams endpoint returned HTTP error (\d{3})|^Webhook message delivery failed|^Summary or Text is required|^Bad payload received`)
 
+// saysThrottled matches how Slack and WeCom report their rate limits with the status 200.
+var saysThrottled = lazy.MustCompile(`"error"\s*:\s*"rate_?limited"|"errcode"\s*:\s*45009\b`)
+
 // knowsService reports whether a channel posts to a service whose replies are documented.
 // Other receivers may put almost anything into the body of a success.
 func (c *Channel) knowsService() bool {
@@ -64,6 +67,9 @@ func judgeReply(c *Channel, res *http.Response) *Failure {
 		status, _ = strconv.Atoi(ofTeams[1]) // 0 if it names none
 	default:
 		return nil
+	}
+	if isSuccess && saysThrottled().MatchString(text) {
+		status = http.StatusTooManyRequests
 	}
 	return &Failure{Err: err, Failure: neighbour.OfHTTP(status, res.Header, body), Status: status}
 }

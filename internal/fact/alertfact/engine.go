@@ -83,6 +83,16 @@ var (
 		English:  "channel {channel} cannot deliver: {cause}",
 		Japanese: "チャネル {channel} で送信できません: {cause}",
 	})
+	MessagesStuck = fact.Declare(fact.Kind{
+		Code: "messages-stuck", Params: "channel count alert cause",
+		English:  "channel {channel} delivers, but its receiver does not take some messages ({count}); the oldest is about alert {alert}: {cause}",
+		Japanese: "チャネル {channel} は送信できますが、受信側が受け付けないメッセージが {count} 件あります。最も古いのはアラート {alert} のものです: {cause}",
+	})
+	MessagesAbandoned = fact.Declare(fact.Kind{
+		Code:     "messages-abandoned",
+		English:  "the channel works, but it has abandoned a message that never arrived; the events of the topic alerts name it",
+		Japanese: "チャネルは動作していますが、届かなかったメッセージを破棄しました。詳細はトピック alerts のイベントにあります",
+	})
 	OutboxFull = fact.Declare(fact.Kind{
 		Code: "too-many-messages", Params: "channel source count",
 		English:  "the outbox of channel {channel} is full, so notifications wait; {source} has the most messages, {count}",

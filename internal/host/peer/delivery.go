@@ -105,7 +105,15 @@ const (
 	lockedPause = time.Minute
 	// busyPatience is how long a receiver may be busy before anybody is told.
 	busyPatience = 2 * time.Minute
+	// Other failures are told once there are lastingFailures of them, over patience. A receiver that restarts loses nothing.
+	patience        = time.Minute
+	lastingFailures = 3
 )
+
+// Lasts reports whether a number of failures in a row, over a time, needs an operator.
+func Lasts(failures int, over time.Duration) bool {
+	return failures >= lastingFailures && over >= patience
+}
 
 // Receiver is what its last replies have shown about the receiver of a channel or destination.
 // The zero value is one that works.
@@ -206,10 +214,10 @@ func (r *Receiver) NextAttempt() time.Time {
 // Paused reports whether the last reply was about the receiver's state, so that no item may be sent before PausedUntil.
 func (r *Receiver) Paused() bool { return r.last.Verdict == Busy || r.last.Verdict == Locked }
 
-// Stuck reports whether a paused receiver needs an operator: it refuses its credential, or is busy for long.
+// Stuck reports whether a receiver has taken nothing for so long that it needs an operator.
 func (r *Receiver) Stuck(now time.Time) bool {
-	if r.last.Verdict == Locked {
-		return r.repeated || now.Sub(r.FailingSince) >= busyPatience
+	if r.last.Verdict != Busy {
+		return Lasts(r.Failures, now.Sub(r.FailingSince))
 	}
 	return now.Sub(r.FailingSince) >= busyPatience || r.last.RetryAfter > busyPatience
 }

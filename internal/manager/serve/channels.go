@@ -3,6 +3,8 @@ package serve
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"reflect"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
@@ -26,13 +28,16 @@ func (s Alerts) TestChannel(ctx context.Context, name string, draft json.RawMess
 		return err
 	}
 	c, found, err := notify.Channels.Records().Get(ctx, replica.Records(), name)
+	isStored := draft == nil
 	if draft != nil && err == nil {
+		stored := c
 		b, _, refusal := catalog.Of(replica, s.Keys).Plan(ctx, notify.Channels, resource.Change{Set: []json.RawMessage{draft}})
 		if refusal != nil {
 			return refusal
 		}
 		c, found = notify.Channel{}, true
 		err = json.Unmarshal(b.Writes[0].Value, &c)
+		isStored = s.isSameChannel(stored, b.Writes[0].Value)
 	}
 	if err != nil {
 		return err
@@ -47,10 +52,17 @@ func (s Alerts) TestChannel(ctx context.Context, name string, draft json.RawMess
 	if err := s.Courier.Test(sending, &c); err != nil {
 		return futago.Errorf(futago.CodeConflict, "channel %q failed from manager %s: %v", name, s.Env.Member, err)
 	}
-	if draft == nil && replica.Machine.Version() >= clusterversion.V9 {
+	if isStored && replica.Machine.Version() >= clusterversion.V9 {
 		s.reopenChannel(ctx, name)
 	}
 	return nil
+}
+
+// isSameChannel reports whether a draft, as the console tests it, has the settings of a stored channel.
+func (s Alerts) isSameChannel(stored notify.Channel, draft json.RawMessage) bool {
+	var c notify.Channel
+	err := errors.Join(json.Unmarshal(draft, &c), resource.Open(&c, s.Keys), resource.Open(&stored, s.Keys))
+	return err == nil && reflect.DeepEqual(c, stored)
 }
 
 // reopenChannel tells the leader's engine that a channel works. If that fails, the channel's next retry finds it out.
@@ -74,4 +86,21 @@ func (s Alerts) Delivered(ctx context.Context, channels []string) (map[string]bo
 		return nil, err
 	}
 	return alert.Delivered(ctx, replica.Records(), channels)
+}
+
+// ChannelStatus returns the state and the backlog of each channel.
+func (s Alerts) ChannelStatus(ctx context.Context) ([]alert.ChannelStatus, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
+	}
+	channels, err := notify.Channels.All(ctx, replica.Records())
+	if err != nil {
+		return nil, err
+	}
+	names := make([]string, len(channels))
+	for i := range channels {
+		names[i] = channels[i].Name
+	}
+	return alert.ChannelStatuses(ctx, replica.Records(), names)
 }

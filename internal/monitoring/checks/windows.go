@@ -91,7 +91,12 @@ func capacity(sizeName, freeName, metric string, unit float64) func([]winrm.Obje
 	return func(objects []winrm.Object) (r monitoring.Result) {
 		for _, o := range objects {
 			size, _ := monitoring.ParseNumber(property(o, sizeName))
-			if free, ok := monitoring.ParseNumber(property(o, freeName)); ok && size > 0 { // not an unformatted volume
+			free, hasFree := monitoring.ParseNumber(property(o, freeName))
+			switch {
+			case size <= 0: // an unformatted volume
+			case !hasFree:
+				r = append(r, monitoring.Item{Key: property(o, "DeviceID"), Outcome: monitoring.NoData, Message: "the host reports no " + freeName})
+			default:
 				r = append(r, monitoring.Item{Key: property(o, "DeviceID"), SizeBytes: uint64(size * unit)}.With("used_percent", 100-100*free/size).With(metric, free*unit))
 			}
 		}

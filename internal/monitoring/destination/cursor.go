@@ -1,9 +1,11 @@
 package destination
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"math"
+	"slices"
 
 	"github.com/futago/futago/internal/replica/record"
 )
@@ -14,6 +16,33 @@ type Cursor struct {
 	Last    uint64 `json:"last"`
 	// NextRepeats is the first event whose repeats are not sent yet. It is 0 without [Destination.Details].
 	NextRepeats uint64 `json:"next_repeats,omitzero"`
+	// Held is what the cursor has passed although the receiver has yet to take it. It is sorted, and has no overlaps.
+	Held []Held `json:"held,omitzero" since:"9"`
+	// Problem is the last failure since the destination had no backlog.
+	Problem string `json:"problem,omitzero" since:"9"`
+}
+
+// Held is the events, or the series, with the IDs From to To.
+type Held struct {
+	From uint64 `json:"from"`
+	To   uint64 `json:"to"`
+	// After is the last batch from which the receiver has the samples of these series.
+	After uint64 `json:"after,omitzero"`
+}
+
+// Holds reports whether an event or a series is held.
+func (c Cursor) Holds(id uint64) bool {
+	i, _ := slices.BinarySearchFunc(c.Held, id, func(h Held, id uint64) int { return cmp.Compare(h.To, id) })
+	return i < len(c.Held) && c.Held[i].From <= id
+}
+
+// Complete returns the last batch of samples that the receiver has whole.
+func (c Cursor) Complete() uint64 {
+	last := c.Last
+	for _, h := range c.Held {
+		last = min(last, h.After)
+	}
+	return last
 }
 
 // Cursors are stored under their destinations' names.
@@ -25,7 +54,7 @@ func Forwarded(ctx context.Context, r record.Reader) (uint64, error) {
 	last := uint64(math.MaxUint64)
 	for _, c := range all {
 		if c.Samples {
-			last = min(last, c.Last)
+			last = min(last, c.Complete())
 		}
 	}
 	return last, err

@@ -143,6 +143,15 @@ func (w *RemoteWrite) Probe(at time.Time) []byte {
 	return timeseries.EncodeOne(probeSeries, w.Labels, timeseries.Point{T: at.UnixMilli(), V: 1})
 }
 
+// Answers reports whether a receiver of events completes an exchange that has none.
+func (c *Client) Answers(ctx context.Context) bool {
+	if c.d.Syslog != nil {
+		return c.SendEvents(ctx, nil) == nil
+	}
+	_, err := c.execute(ctx, []byte("SELECT 1"))
+	return err == nil
+}
+
 // SendEvents returns once the destination has taken all events.
 func (c *Client) SendEvents(ctx context.Context, events []futago.Event) error {
 	if c.d.Syslog != nil {

@@ -22,5 +22,5 @@ type Status struct {
 	Backlog uint64    `json:"backlog" doc:"How many items wait."`
 	Unit    string    `json:"unit" enum:"events,batches" doc:"What an item is. A batch has the samples of up to five seconds."`
 	Oldest  time.Time `json:"oldest,omitzero" doc:"The time of the oldest item that waits."`
-	Problem string    `json:"problem,omitempty" doc:"The message of its alert."`
+	Problem string    `json:"problem,omitempty" doc:"The message of its alert, or why it is behind."`
 }

@@ -365,3 +365,12 @@ func TestUnknownSupplyLevelRaisesNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestSensorWithoutItsStateIsUnread(t *testing.T) {
+	set := setOf(t, `{name: own, sensors: [{key: fan, columns: {v: 1.3.6.1.4.1.32473.1, state: 1.3.6.1.4.1.32473.2}, values: {rpm: v}, state: {ok: {1: normal}}}]}`)
+	for device, want := range map[string]bool{"E.32473.1.1=900; E.32473.2.1=1": false, "E.32473.1.1=900": true} {
+		if r, err := (&Reader{Table: Sensors}).Read(t.Context(), set, variables(device), noon); err != nil || len(r) != 1 || r[0].Unread != want {
+			t.Errorf("%s: got %+v, %v", device, r, err)
+		}
+	}
+}

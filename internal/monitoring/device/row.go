@@ -78,7 +78,11 @@ func (s *source) item(table string, r row) (item monitoring.Item, ok bool) {
 	if item.Outcome == monitoring.Down {
 		item.Values = nil // an empty slot reads 0
 	}
-	return s.limited(item, r), true
+	item = s.limited(item, r)
+	if s.state != nil && state.missing() && len(s.limits) == 0 {
+		item.Unread = true
+	}
+	return item, true
 }
 
 // measured returns the usable values of a row.

@@ -149,6 +149,7 @@ type Alerts interface {
 	TestChannel(ctx context.Context, name string, draft json.RawMessage) error
 	// Delivered is [alert.Delivered].
 	Delivered(ctx context.Context, channels []string) (map[string]bool, error)
+	ChannelStatus(ctx context.Context) ([]alert.ChannelStatus, error)
 
 	TestRules(ctx context.Context, d eventrule.Draft) (eventrule.Report, error)
 	DiscardCounts(ctx context.Context) ([]eventrule.DiscardCount, error)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
@@ -63,10 +64,17 @@ type KindListCmd[T any] struct{}
 func (*KindListCmd[T]) Run(e *Env) error {
 	k := kinds.Of[T]()
 	var notes map[string]string // by name
+	columns := append([]string{k.Name}, k.Columns...)
 	return Call(e, func(c *client.Client, out *[]T) error {
 		err := c.Get(e.Ctx, k.Path(), nil, out)
 		if rules, isRules := any(*out).([]eventrule.Rule); isRules && err == nil {
 			notes, err = discardNotes(e, c, rules)
+		}
+		if k.Name == notify.Channels.Name && err == nil {
+			notes, err = channelStates(e, c)
+			if len(notes) > 0 {
+				columns = append(columns, channelColumns)
+			}
 		}
 		return err
 	}, func(t *aligned.Writer, list []T) {
@@ -74,7 +82,7 @@ func (*KindListCmd[T]) Run(e *Env) error {
 			Row(t, fmt.Sprintf("There are no %s. Create one with futago %s set.", k.Plural, reference.Topic(k.Info)))
 			return
 		}
-		Row(t, strings.ToUpper(strings.Join(append([]string{k.Name}, k.Columns...), "\t")))
+		Row(t, strings.ToUpper(strings.Join(columns, "\t")))
 		for i := range list {
 			name, _ := objectName(&list[i]) // stored names are valid
 			cells := []string{name}

@@ -169,6 +169,7 @@ func TestSimHeartbeat(t *testing.T) {
 
 		ops.OnMessage(fail)
 		raise(s, problem("1", alert.Critical))
+		time.Sleep(time.Minute) // a shorter failure raises nothing
 		expect("while nobody can be told", 0)
 		ops.OnMessage(nil)
 		ops.Await("port", alert.Critical)
@@ -176,6 +177,7 @@ func TestSimHeartbeat(t *testing.T) {
 
 		ops.OnMessage(func(http.Header, alert.Message) int { return http.StatusBadRequest })
 		raise(s, problem("2", alert.Critical))
+		time.Sleep(time.Minute) // a shorter failure raises nothing
 		expect("while the message is refused", 0)
 		s.Transfer()
 		expect("under the next leader", 0)

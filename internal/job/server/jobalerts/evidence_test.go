@@ -20,10 +20,10 @@ func TestSimBusyUnitDidNotRun(t *testing.T) {
 		s.Set(alert.Routes, `{"name":"r","alerts":["port"],"channels":["repair"],"group_wait":"0s"}`)
 		for _, key := range []string{"first", "second"} {
 			raise(s, problem(key, alert.Critical))
-			time.Sleep(10 * time.Second)
+			time.Sleep(70 * time.Second)
 		}
 		raise(s, problem("second", alert.OK))
-		time.Sleep(30 * time.Second)
+		time.Sleep(90 * time.Second)
 		raise(s, problem("first", alert.OK))
 		time.Sleep(5 * time.Second)
 		got := map[string]string{}

@@ -2,12 +2,14 @@ package forwarding
 
 import (
 	"context"
+	"errors"
 	"hash/maphash"
 	"slices"
 	"time"
 
 	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/monitoring/destination"
 )
 
 const (
@@ -61,6 +63,10 @@ func (s *sender) retryBarred(ctx context.Context) error {
 	for _, half := range [][]timeseries.Sample{some, others} {
 		for part := range slices.Chunk(half, requestSamples) {
 			reply, err := s.post(ctx, part, new(peer.Doubt))
+			if failure, isOfThePart := errors.AsType[passedOver](err); isOfThePart {
+				s.reportDropped(ctx, part, refusal{ReplyError: destination.ReplyOf(failure.error)})
+				continue
+			}
 			if err != nil {
 				return err
 			}

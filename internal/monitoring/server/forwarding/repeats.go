@@ -45,6 +45,9 @@ func (s *sender) sendRepeats(ctx context.Context) (next uint64, more bool, err e
 	}
 	var events []futago.Event
 	for _, id := range repeated {
+		if s.cursor.Holds(id) { // its repeats follow it
+			continue
+		}
 		e, err := s.replica.Store.Event(ctx, id)
 		if futago.CodeOf(err) == futago.CodeNotFound { // retention has just deleted it
 			continue
@@ -52,6 +55,9 @@ func (s *sender) sendRepeats(ctx context.Context) (next uint64, more bool, err e
 			return 0, false, err
 		}
 		events = append(events, e)
+	}
+	if len(events) == 0 {
+		return next, next <= ripe, nil
 	}
 	if err := s.deliver(ctx, events, s.client.SendRepeats); err != nil {
 		return 0, false, err

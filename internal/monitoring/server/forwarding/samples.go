@@ -3,6 +3,7 @@ package forwarding
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -62,7 +63,7 @@ func (s *sender) readPage(ctx context.Context) (p page, _ error) {
 		return p, err
 	}
 	if len(batches) > 0 && batches[0].Number > p.last+1 {
-		s.lost(ctx, fmt.Sprintf("%d batches of samples were deleted before they could be sent; raise metrics.max_mib in the retention policy", batches[0].Number-p.last-1))
+		s.lostBatches(ctx, batches[0].Number-p.last-1)
 	}
 	count, size := 0, 0
 	for _, b := range batches {
@@ -80,17 +81,28 @@ func (s *sender) readPage(ctx context.Context) (p page, _ error) {
 	return p, nil
 }
 
-// sendSamples sends the next page. It returns only when each sample is accepted or reported, so no request is made twice.
+func (s *sender) lostBatches(ctx context.Context, count uint64) {
+	s.lost(ctx, fmt.Sprintf("%d batches of samples were deleted before they could be sent; raise metrics.max_mib in the retention policy", count))
+}
+
+// sendSamples sends the next page. It returns only when each sample is accepted, held or reported, so no request is made twice.
 func (s *sender) sendSamples(ctx context.Context) (last uint64, more bool, _ error) {
 	s.encoder.Reader, s.encoder.Labels = s.replica.Metrics, s.to.RemoteWrite.Labels
 	p, err := s.readPage(ctx)
 	if err != nil {
 		return 0, false, err
 	}
+	for i := range p.batches {
+		p.batches[i] = s.withoutHeld(p.batches[i])
+	}
 	if s.settled {
 		err = s.sendAll(ctx, s.withoutBarred(slices.Concat(p.batches...)), false)
 	} else {
 		err = s.sendInDoubt(ctx, p)
+	}
+	if _, isOfThePage := errors.AsType[passedOver](err); isOfThePage {
+		s.hold(seriesOf(slices.Concat(p.batches...)), s.cursor.Last)
+		return p.last, true, nil
 	}
 	if err == nil {
 		err = s.retryBarred(ctx)
@@ -118,9 +130,10 @@ type refusal struct {
 
 func (r refusal) refused() bool { return r.Verdict == peer.Refused && !r.Forbidden }
 
-// exchange repeats a request until the receiver accepts or refuses it. It fails only when ctx is done.
-func (s *sender) exchange(ctx context.Context, body []byte, doubt *peer.Doubt) (r refusal, _ error) {
-	for {
+// exchange repeats a request until the receiver accepts or refuses it. It fails when ctx is done, and with
+// [passedOver] if the receiver takes another sample, but not this request. list has its stored samples.
+func (s *sender) exchange(ctx context.Context, body []byte, list []timeseries.Sample, doubt *peer.Doubt) (r refusal, _ error) {
+	for isOvertaken := s.isRetrying; ; {
 		err := s.client.SendSamples(ctx, body)
 		if err == nil {
 			s.took(ctx)
@@ -130,12 +143,22 @@ func (s *sender) exchange(ctx context.Context, body []byte, doubt *peer.Doubt) (
 			return refusal{}, ctx.Err()
 		}
 		r.ReplyError = destination.ReplyOf(err)
+		if isOvertaken && !r.refused() && r.Verdict != peer.Locked {
+			s.obey(ctx, r.Failure)
+			return refusal{}, passedOver{err}
+		}
 		s.receiver.Failed(time.Now(), r.Failure, doubt)
 		if r.refused() {
 			return r, nil
 		}
 		r.retried = r.retried || r.Verdict == peer.Down
-		s.backOff(ctx, err)
+		if len(list) > 0 && s.mayLieInItem(r.Failure) {
+			s.obey(ctx, r.Failure)
+			isOvertaken = s.takesWitness(ctx, list)
+		}
+		if !isOvertaken || r.Verdict == peer.Locked {
+			s.backOff(ctx, err)
+		}
 	}
 }
 
@@ -148,7 +171,7 @@ func (s *sender) post(ctx context.Context, list []timeseries.Sample, doubt *peer
 	if err != nil {
 		return refusal{}, err
 	}
-	r, err := s.exchange(ctx, body, doubt)
+	r, err := s.exchange(ctx, body, list, doubt)
 	if err == nil && !r.refused() {
 		for _, x := range list {
 			s.accepted.add(x.Series)

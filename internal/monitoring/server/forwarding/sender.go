@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
@@ -17,21 +18,21 @@ import (
 	"github.com/futago/futago/internal/manager/safemode"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring/destination"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/text/shorten"
 )
 
 const (
 	pollInterval = time.Second
 	busyInterval = 20 * time.Millisecond
-	// alertAfter consecutive failures raise an alert if they have lasted for restartTime, because a
-	// receiver that restarts loses nothing.
-	alertAfter  = 3
-	restartTime = time.Minute
 	// A loss has an alert for lossAlert. Further losses are signalled once in lossInterval.
 	lossAlert    = time.Hour
 	lossInterval = 10 * time.Second
+	// maxProblem bounds the failure that a cursor names.
+	maxProblem = 500
 )
 
 // sender serves one destination.
@@ -57,6 +58,7 @@ type sender struct {
 	// entered says that the sender is inside the gate.
 	entered bool
 	series
+	holding
 }
 
 // loadCursor adds a new cursor to the batch if there is none for this type of data.
@@ -104,25 +106,33 @@ func (s *sender) run(ctx context.Context) {
 // took follows each request that the receiver has accepted.
 func (s *sender) took(ctx context.Context) {
 	s.receiver.Took()
-	if !s.healthy {
+	if !s.healthy && len(s.cursor.Held) == 0 {
 		s.healthy = s.submit(ctx, failure(s.to.Name, alert.OK, "the destination receives data again"))
 	}
 }
 
 // backOff reports a failure that lasts, and waits until the receiver may be tried again.
 func (s *sender) backOff(ctx context.Context, err error) {
-	r := &s.receiver
-	isLasting := r.Failures >= alertAfter && (time.Since(r.FailingSince) >= restartTime || refusesCredential(err))
-	if r.Paused() {
-		isLasting = r.Stuck(time.Now())
-	}
-	if isLasting {
+	if s.receiver.Stuck(time.Now()) {
 		s.failed(ctx, err)
 	}
+	if s.hasVersion9() {
+		s.cursor.Problem = shorten.Marked(err.Error(), maxProblem)
+	}
+	s.rest(ctx, s.receiver.NextAttempt())
+}
+
+func (s *sender) hasVersion9() bool { return s.replica.Machine.Version() >= clusterversion.V9 }
+
+// rest waits outside the gate.
+func (s *sender) rest(ctx context.Context, until time.Time) {
 	wasInside := s.entered
 	s.leaveGate()
 	s.signalLoss(ctx)
-	task.Sleep(ctx, time.Until(r.NextAttempt()))
+	if s.cursor.Problem != s.stored.Problem {
+		_ = s.commit(ctx) // the step's own commit reports an error
+	}
+	task.Sleep(ctx, time.Until(until))
 	for wasInside && !s.enterGate() && ctx.Err() == nil {
 		task.Sleep(ctx, pollInterval)
 	}
@@ -198,20 +208,27 @@ func (s *sender) step(ctx context.Context) (more bool, _ error) {
 		defer s.leaveGate()
 		send = s.sendSamples
 	}
-	last, more, err := send(ctx)
+	moreHeld, err := s.retryHeld(ctx)
 	if err != nil {
 		return false, err
+	}
+	last, more, err := send(ctx)
+	if err != nil {
+		return false, errors.Join(err, s.commit(ctx))
+	}
+	if !more && s.receiver.Failures == 0 {
+		s.cursor.Problem = ""
 	}
 	nextRepeats, moreRepeats, err := s.sendRepeats(ctx)
 	if err == nil {
 		s.cursor.NextRepeats = nextRepeats
 	}
 	s.cursor.Last = last
-	return more || moreRepeats, errors.Join(err, s.commit(ctx))
+	return more || moreRepeats || moreHeld, errors.Join(err, s.commit(ctx))
 }
 
 func (s *sender) commit(ctx context.Context) error {
-	if s.cursor == s.stored {
+	if reflect.DeepEqual(s.cursor, s.stored) {
 		return nil
 	}
 	s.committing.Lock()
@@ -236,7 +253,11 @@ func (s *sender) sendEvents(ctx context.Context) (last uint64, more bool, err er
 	if missing := newest - cmp.Or(s.cursor.Last, page.Events[0].ID-1) - uint64(len(page.Events)); missing > 0 {
 		s.lost(ctx, fmt.Sprintf("retention deleted %d events before they could be sent", missing))
 	}
-	return newest, page.Next != 0, s.deliver(ctx, page.Events, s.client.SendEvents)
+	err = s.deliver(ctx, page.Events, s.client.SendEvents)
+	if err != nil {
+		return s.overtakeEvents(ctx, page.Events, err)
+	}
+	return newest, page.Next != 0, nil
 }
 
 // deliver sends events with their nodes. It hides SNMP communities, as for a viewer.

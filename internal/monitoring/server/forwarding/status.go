@@ -1,6 +1,7 @@
 package forwarding
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -37,9 +38,9 @@ func Statuses(ctx context.Context, r *task.Replica, now time.Time) ([]destinatio
 		case isLosing:
 			s.State, s.Problem = destination.StateLosing, loss
 		case s.Backlog > 0 && now.Sub(s.Oldest) >= behindAfter:
-			s.State = destination.StateBehind
+			s.State, s.Problem = destination.StateBehind, cmp.Or(s.Problem, "the receiver takes data, but has yet to catch up")
 		default:
-			s.State = destination.StateOK
+			s.State, s.Problem = destination.StateOK, ""
 		}
 	}
 	return list, err
@@ -54,10 +55,15 @@ func backlogOf(ctx context.Context, r *task.Replica, d *destination.Destination)
 	switch {
 	case err != nil || !found || cursor.Samples != (d.RemoteWrite != nil): // its sender has yet to start
 	case cursor.Samples:
-		s.Backlog, s.Oldest, err = waitingBatches(ctx, r, cursor.Last)
+		s.Backlog, s.Oldest, err = waitingBatches(ctx, r, cursor.Complete())
 	default:
 		s.Backlog, s.Oldest, err = waitingEvents(ctx, r, cursor.Last)
+		if len(cursor.Held) > 0 && err == nil {
+			s.Backlog += heldCount(cursor.Held)
+			_, s.Oldest, err = waitingEvents(ctx, r, cursor.Held[0].From-1)
+		}
 	}
+	s.Problem = cursor.Problem
 	return s, err
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/monitoring/destination"
 )
 
 // A witness is a request that shows whether a receiver which has refused samples takes others.
@@ -49,6 +50,30 @@ func (s *sender) takesAnother(ctx context.Context, refused []timeseries.Sample, 
 	return false, nil
 }
 
+// takesWitness reports whether a receiver that has failed takes one sample, at the first attempt.
+func (s *sender) takesWitness(ctx context.Context, failed []timeseries.Sample) bool {
+	witness := s.lastTaken
+	if witness == nil || s.receiver.Failures%2 == 1 {
+		next, err := s.nextOfEachSeries(ctx, failed)
+		if err != nil {
+			return false
+		}
+		// A store at its limit knows the oldest series.
+		i := rand.N(len(next)) * rand.N(2) //nolint:gosec // any choice serves
+		witness = next[i : i+1]
+	}
+	body, err := s.encoder.Encode(ctx, witness)
+	if err != nil {
+		return false
+	}
+	if err := s.client.SendSamples(ctx, body); err != nil {
+		s.obey(ctx, destination.ReplyOf(err).Failure)
+		return false
+	}
+	s.receiver.Took()
+	return true
+}
+
 func (s *sender) sendWitness(ctx context.Context, turn int, refused []timeseries.Sample) (refusal, error) {
 	switch turn {
 	case repeatedSample:
@@ -72,15 +97,15 @@ func (s *sender) sendWitness(ctx context.Context, turn int, refused []timeseries
 func (s *sender) probe(ctx context.Context, refusedAt time.Time) (refusal, error) {
 	now := s.Env.Now()
 	if now.Sub(refusedAt) > backlogAge {
-		reply, err := s.exchange(ctx, s.to.RemoteWrite.Probe(refusedAt), new(peer.Doubt))
+		reply, err := s.exchange(ctx, s.to.RemoteWrite.Probe(refusedAt), nil, new(peer.Doubt))
 		if err != nil || !reply.refused() {
 			return reply, err
 		}
 	}
-	return s.exchange(ctx, s.to.RemoteWrite.Probe(now), new(peer.Doubt))
+	return s.exchange(ctx, s.to.RemoteWrite.Probe(now), nil, new(peer.Doubt))
 }
 
-// nextOfEachSeries returns the oldest sample after the cursor of each series that is not barred, by series.
+// nextOfEachSeries returns the oldest sample after the cursor of each series that is neither barred nor held, by series.
 // It looks beyond the refused request, which may have only series that the receiver lacks.
 func (s *sender) nextOfEachSeries(ctx context.Context, refused []timeseries.Sample) ([]timeseries.Sample, error) {
 	var ahead []timeseries.Sample
@@ -103,6 +128,7 @@ func (s *sender) nextOfEachSeries(ctx context.Context, refused []timeseries.Samp
 		}
 	}
 	ahead = slices.DeleteFunc(ahead, func(x timeseries.Sample) bool { return s.barredSeries.has(x.Series) })
+	ahead = s.withoutHeld(ahead)
 	followed, single := firstOfSeries(append(ahead, refused...))
 	return slices.SortedFunc(slices.Values(append(followed, single...)), bySeriesAndTime), nil
 }
