@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/jsoncheck"
 	"github.com/futago/futago/httpapi/internal/monitorapi"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/metric/timeseries"
 )
 
 // The memory of a request's work, apart from its body. [budget.Request.Reserve] raises it for a route with large replies.
@@ -72,7 +73,7 @@ func (a *API) metered(next http.Handler) http.Handler {
 				panic(http.ErrAbortHandler)
 			}
 		}()
-		next.ServeHTTP(account, r)
+		next.ServeHTTP(account, r.WithContext(timeseries.WithBudget(r.Context(), account.Grow)))
 	})
 }
 

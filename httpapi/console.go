@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/httpapi/console"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/site/timeline"
@@ -60,6 +61,7 @@ func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)
 			} else if err == nil {
 				account := a.budget.Open(w, c.sharing())
 				defer account.Close()
+				ctx = timeseries.WithBudget(ctx, account.Grow)
 				w, err = account, admitPage(account, r, chi.RouteContext(ctx).RoutePattern())
 			}
 			if c.custom != nil {

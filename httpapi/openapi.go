@@ -135,6 +135,7 @@ func humaConfig() huma.Config {
 	cfg.Info.License = nil
 	cfg.OpenAPIPath, cfg.DocsPath, cfg.SchemasPath = "", "", ""
 	cfg.CreateHooks = nil
+	cfg.Formats = map[string]huma.Format{formJSON: listsInParts, "json": listsInParts}
 	cfg.Transformers = []huma.Transformer{fromHuma, translateProblem}
 	cfg.RejectUnknownQueryParameters = true
 	cfg.Servers = []*huma.Server{{URL: "/"}}

@@ -24,7 +24,9 @@ const maxIndexed = 500_000
 type ArchiveIndex struct {
 	// LiveRevision, if set, changes with the documents of [Live]. Without it, each list scans them.
 	LiveRevision func() uint64
-	unarchived   liveIndex
+	// LiveChanges, if set, may know the names of those that have changed since a revision. That saves a scan.
+	LiveChanges func(since uint64) (names []string, revision uint64, known bool)
+	unarchived  liveIndex
 
 	mu sync.Mutex
 	// entries are by falling ID. Readers keep them without the lock, so they are only appended to or replaced.

@@ -49,7 +49,7 @@ func (l *listing) findCandidates(ctx context.Context) (err error) {
 }
 
 func (l *listing) findLive(ctx context.Context) error {
-	entries, err := l.archive.unarchived.read(ctx, l.records, l.archive.LiveRevision)
+	entries, err := l.archive.unarchived.read(ctx, l.records, l.archive)
 	maySelect := l.archivedFilter()
 	var head Alert
 	for _, e := range entries {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/maphash"
+	"strconv"
 	"sync"
 	"sync/atomic"
 
@@ -24,6 +25,8 @@ const (
 type liveEntry struct {
 	archived
 	hash uint64
+	// cost is its part of maxKeptBytes.
+	cost int
 	// kept has the alert once a list has decoded it. It is nil beyond maxKeptBytes.
 	kept *atomic.Pointer[Alert]
 }
@@ -73,39 +76,87 @@ type liveIndex struct {
 	revision uint64
 }
 
-// read returns the live alerts. It scans them unless their revision is unchanged, and decodes only those that differ.
-func (x *liveIndex) read(ctx context.Context, r record.Reader, revision func() uint64) (map[uint64]liveEntry, error) {
+// read returns the live alerts. It reads those that have changed, or else scans them, and decodes only those that differ.
+func (x *liveIndex) read(ctx context.Context, r record.Reader, of *ArchiveIndex) (map[uint64]liveEntry, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	current := x.revision + 1
-	if revision != nil {
-		current = revision()
+	var changed []string
+	current, knowsChanges := x.revision+1, false
+	if of.LiveChanges != nil {
+		changed, current, knowsChanges = of.LiveChanges(x.revision)
+	} else if of.LiveRevision != nil {
+		current = of.LiveRevision()
 	}
 	if x.entries != nil && current == x.revision {
 		return x.entries, nil
 	}
-	entries := make(map[uint64]liveEntry, len(x.entries))
-	free := maxKeptBytes
-	err := eachDoc(ctx, r, string(Live), record.Range{}, func(doc []byte) (err error) {
-		hash := maphash.Bytes(liveSeed, doc)
-		e, known := x.entries[hash]
-		if !known {
-			e.hash = hash
-			e.archived, err = decodeArchived(doc)
-		}
-		free -= keptBytes + 2*len(doc)
-		switch {
-		case free < 0:
-			e.kept = nil
-		case e.kept == nil:
-			e.kept = new(atomic.Pointer[Alert])
-		}
-		entries[hash] = e
-		return err
-	})
+	next := liveUpdate{before: x.entries, entries: make(map[uint64]liveEntry, len(x.entries)), free: maxKeptBytes}
+	var err error
+	if x.entries != nil && knowsChanges {
+		err = next.replace(ctx, r, changed)
+	} else {
+		err = eachDoc(ctx, r, string(Live), record.Range{}, next.add)
+	}
 	if err != nil {
 		return nil, err
 	}
-	x.entries, x.revision = entries, current
-	return entries, nil
+	x.entries, x.revision = next.entries, current
+	return x.entries, nil
+}
+
+// liveUpdate builds the next entries of a liveIndex.
+type liveUpdate struct {
+	before, entries map[uint64]liveEntry
+	free            int
+}
+
+func (u *liveUpdate) add(doc []byte) (err error) {
+	hash := maphash.Bytes(liveSeed, doc)
+	e, known := u.before[hash]
+	if !known {
+		e.hash, e.cost = hash, keptBytes+2*len(doc)
+		e.archived, err = decodeArchived(doc)
+	}
+	switch {
+	case e.cost > u.free:
+		e.kept = nil
+	case e.kept == nil:
+		e.kept = new(atomic.Pointer[Alert])
+	}
+	u.keep(e)
+	return err
+}
+
+func (u *liveUpdate) keep(e liveEntry) {
+	u.entries[e.hash] = e
+	if e.kept != nil {
+		u.free -= e.cost
+	}
+}
+
+// replace reads the documents with some names, and keeps the other entries.
+func (u *liveUpdate) replace(ctx context.Context, r record.Reader, names []string) error {
+	changed := map[uint64]bool{}
+	for _, name := range names {
+		id, err := strconv.ParseUint(name, 10, 64)
+		if err != nil {
+			return err
+		}
+		changed[id] = true
+	}
+	for _, e := range u.before {
+		if !changed[e.id] {
+			u.keep(e)
+		}
+	}
+	for id := range changed {
+		doc, err := r.Get(ctx, string(Live), DocName(id))
+		if err == nil && len(doc) > 0 {
+			err = u.add(doc)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

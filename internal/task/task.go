@@ -62,7 +62,10 @@ type Replica struct {
 
 // NewAlertIndex returns a value for Archive.
 func (r *Replica) NewAlertIndex() *alert.ArchiveIndex {
-	return &alert.ArchiveIndex{LiveRevision: func() uint64 { return r.Machine.Revision(string(alert.Live)) }}
+	return &alert.ArchiveIndex{
+		LiveRevision: func() uint64 { return r.Machine.Revision(string(alert.Live)) },
+		LiveChanges:  func(since uint64) ([]string, uint64, bool) { return r.Machine.WrittenSince(string(alert.Live), since) },
+	}
 }
 
 // Env is a task's view of the manager that runs it.

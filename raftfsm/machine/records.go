@@ -74,7 +74,7 @@ func (t *transaction) putRecords(meta *command.Meta, b record.Batch) error {
 		if w.Class == tzdata.Releases.Class {
 			t.zones = &w.Value
 		}
-		t.touch(w.Class)
+		t.touchDocument(w.Class, w.Name)
 		if err := t.tx.Records().Write(w); err != nil {
 			return err
 		}

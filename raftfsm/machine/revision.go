@@ -1,6 +1,8 @@
 package machine
 
 import (
+	"slices"
+
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/tzdata"
@@ -11,6 +13,8 @@ import (
 type revisions struct {
 	loads   uint64 // of the whole state, which may change any class
 	byClass map[string]uint64
+	// written has, for some classes, the name of the document in each of their last changes.
+	written map[string][]string
 	next    chan struct{} // closed at the next change; nil while nobody waits
 }
 
@@ -36,6 +40,35 @@ func (m *Machine) Revision(classes ...string) uint64 {
 	return sum
 }
 
+// maxWritten bounds the names that are remembered for a class.
+const maxWritten = 8192
+
+// WrittenSince returns the documents of a class that have changed after a [Machine.Revision], up to the current one.
+// It reports false if it does not know them all. It remembers a class from the first call on.
+func (m *Machine) WrittenSince(class string, since uint64) (names []string, current uint64, known bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	r := &m.revisions
+	if r.written == nil {
+		r.written = map[string][]string{}
+	}
+	names, current = r.written[class], r.loads+r.byClass[class]
+	r.written[class] = names
+	if current < since || current-since > uint64(len(names)) {
+		return nil, current, false
+	}
+	return slices.Clone(names[len(names)-int(current-since):]), current, true
+}
+
+// touchDocument is touch for the write of one document.
+func (t *transaction) touchDocument(class, name string) {
+	t.touch(class)
+	if t.m.pending.written == nil {
+		t.m.pending.written = map[string][]string{}
+	}
+	t.m.pending.written[class] = append(t.m.pending.written[class], name)
+}
+
 // Triggers is another number after each change of triggers or calendars, and each restore.
 // Steps do not count.
 func (m *Machine) Triggers() uint64 {
@@ -58,6 +91,16 @@ func (r *revisions) take(pending *revisions) {
 	if r.next != nil && pending.loads+uint64(len(pending.byClass)) > 0 {
 		close(r.next)
 		r.next = nil
+	}
+	for class, names := range r.written {
+		added := pending.written[class]
+		switch {
+		case pending.loads > 0, uint64(len(added)) != pending.byClass[class]: // some changes have no name
+			r.written[class] = nil
+		case len(added) > 0:
+			names = append(names, added...)
+			r.written[class] = names[max(0, len(names)-maxWritten):]
+		}
 	}
 	r.loads += pending.loads
 	for class, n := range pending.byClass {

@@ -47,7 +47,27 @@ func newPool(limit int64) *pool {
 // claim returns a claim that is not granted yet. The largest leaves a quarter of the pool, so a
 // request that needs more is not refused, but never runs beside another of its size.
 func (p *pool) claim(who slots.Caller, bytes int64, client *Request) *claim {
-	return &claim{pool: p, source: who.Source(), bytes: min(bytes, p.limit/4*3), client: client}
+	return &claim{pool: p, source: who.Source(), bytes: min(bytes, p.largest()), client: client}
+}
+
+func (p *pool) largest() int64 { return p.limit / 4 * 3 }
+
+// raise grants a claim, or enlarges it, if the pool has the memory now.
+func (c *claim) raise(bytes int64) bool {
+	p := c.pool
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	more := bytes - c.bytes
+	if more <= 0 {
+		return true
+	}
+	if p.used+more > p.limit {
+		return false
+	}
+	p.used += more
+	p.sources[c.source] += more
+	p.granted[c], c.bytes = true, bytes
+	return true
 }
 
 // fits reports whether a claim can be granted. A source gets a second one only while it has no

@@ -32,6 +32,9 @@ type Request struct {
 
 	route      string
 	body, work *claim
+	// reserved is the work's first claim, and more what its queries need beyond that.
+	reserved claim
+	more     *claim
 	// reply is the memory of the largest write.
 	reply int64
 	// received says that the whole body is in memory.
@@ -55,6 +58,7 @@ func (q *Request) Close() {
 		q.budget.noteReply(q.route, q.reply)
 	}
 	q.work.release()
+	q.more.release()
 	q.body.release()
 }
 
@@ -146,9 +150,32 @@ func (q *Request) Reserve(ctx context.Context, need Need) error {
 	if err := work.take(ctx, q.who); err != nil {
 		return err
 	}
-	q.route, q.work = need.Route, work
+	q.route, q.work, q.reserved = need.Route, work, *work
+	q.more = q.budget.large.claim(q.who, 0, q)
 	return nil
 }
+
+// Grow raises the memory of the request's work to a total, and reports whether that was free. It does not
+// wait, because requests that grow would wait for each other. Queries may call it concurrently.
+func (q *Request) Grow(total int64) bool {
+	if q.more == nil {
+		return true
+	}
+	if q.reserved.pool == q.more.pool {
+		total = min(total, q.more.pool.largest())
+	}
+	if q.more.raise(min(total-q.reserved.bytes, q.more.pool.largest())) {
+		return true
+	}
+	whole := claim{pool: q.more.pool, bytes: q.more.pool.limit}
+	for _, client := range whole.obstacles() { // so that a retry finds their memory
+		client.cutIfStalled()
+	}
+	return false
+}
+
+// Holds notes that the values of a reply, which is written in parts, take some bytes until it is sent.
+func (q *Request) Holds(bytes int64) { q.reply = max(q.reply, bytes) }
 
 // Write implements [io.Writer]. A reply that is larger than was reserved raises the reservation.
 func (q *Request) Write(data []byte) (written int, _ error) {

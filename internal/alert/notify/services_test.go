@@ -160,3 +160,21 @@ func TestServicesNeedTheirAddressing(t *testing.T) {
 		}
 	}
 }
+
+func TestWebhookBodyIsEscapedForItsType(t *testing.T) {
+	for contentType, c := range map[string]struct{ body, want string }{
+		"application/x-www-form-urlencoded": {"to=1&text={{.Alert.Message}}", "to=1&text=a%26b%3D%3Cc%3E"},
+		"application/xml":                   {"<sms>{{.Alert.Message}}</sms>", "<sms>a&amp;b=&lt;c&gt;</sms>"},
+	} {
+		var got string
+		server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			got = r.Header.Get("Content-Type") + " " + string(must(io.ReadAll(r.Body)))
+		}))
+		to := channel(t, fmt.Sprintf("{webhook: {url: %q, headers: {Content-Type: %q}, body: %q}}", server.URL, contentType, c.body))
+		err := new(Sender).Send(t.Context(), to, alert.Message{Alerts: []alert.Notice{{Priority: alert.Critical, Message: "a&b=<c>"}}})
+		server.Close()
+		if err != nil || got != contentType+" "+c.want {
+			t.Errorf("got %s, %v", got, err)
+		}
+	}
+}

@@ -49,13 +49,13 @@ func adapt() {
 	debug.SetMemoryLimit(limit(base, bytes(0), bytes(1)-bytes(2)-bytes(3)-bytes(4), capacity()))
 }
 
-// limit leaves space for garbage of half the live heap, within 75% of the capacity: the rest is
-// for SQLite's caches and for free pages that are too scattered to use. It always leaves an eighth,
+// limit leaves space for garbage of half the live heap, within 5/8 of the capacity: the rest is
+// for the program's file, SQLite's caches and for free pages that are too scattered to use. It always leaves an eighth,
 // because collecting continuously frees nothing and delays heartbeats. overhead is stacks,
 // fragmentation and runtime data.
 func limit(base, live, overhead, capacity int64) int64 {
 	used := live + overhead
-	return max(min(max(base, used+live/2), capacity/4*3), used+live/8)
+	return max(min(max(base, used+live/2), capacity/8*5), used+live/8)
 }
 
 // readCapacity returns the smallest of the host's memory and the limits of this process's

@@ -10,7 +10,7 @@ import (
 )
 
 func TestLimit(t *testing.T) {
-	for _, c := range []struct{ live, capacity, want int64 }{{40, 1000, 120}, {400, 1000, 610}, {600, 1000, 750}, {800, 1000, 910}, {40, 100, 75}} {
+	for _, c := range []struct{ live, capacity, want int64 }{{40, 1000, 120}, {400, 1000, 610}, {500, 1000, 625}, {800, 1000, 910}, {40, 100, 60}} {
 		if got := limit(120, c.live, 10, c.capacity); got != c.want {
 			t.Errorf("%+v: got %d", c, got)
 		}

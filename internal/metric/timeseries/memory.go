@@ -1,6 +1,7 @@
 package timeseries
 
 import (
+	"context"
 	"sync"
 	"sync/atomic"
 
@@ -29,6 +30,23 @@ var (
 type reservation struct {
 	*pool
 	bytes int64
+	// budget is nil for a query that serves no request.
+	budget Budget
+}
+
+// Budget raises the memory of a request to a total, and reports whether that was free.
+type Budget func(bytes int64) bool
+
+type budgetKey struct{}
+
+// WithBudget returns a context whose queries count against the budget of their request.
+func WithBudget(ctx context.Context, b Budget) context.Context {
+	return context.WithValue(ctx, budgetKey{}, b)
+}
+
+func budgetOf(ctx context.Context) Budget {
+	b, _ := ctx.Value(budgetKey{}).(Budget)
+	return b
 }
 
 // raise reserves up to a total. It does not wait, because queries would wait for each other.
@@ -40,7 +58,7 @@ func (r *reservation) raise(total float64) error {
 	if more <= 0 {
 		return nil
 	}
-	if r.used.Add(more) > r.limit {
+	if r.used.Add(more) > r.limit || r.budget != nil && !r.budget(int64(total)) {
 		r.used.Add(-more)
 		return futago.Errorf(futago.CodeUnavailable, "other queries are using the memory that this one needs").WithAction("try again")
 	}

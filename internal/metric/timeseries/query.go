@@ -332,6 +332,7 @@ func (s Source) evaluate(ctx context.Context, memory *pool, query string, start,
 }
 
 func (q *querier) run(ctx context.Context, query string, start, end time.Time, step time.Duration, use func(*promql.Result, *offer)) error {
+	q.budget = budgetOf(ctx)
 	defer q.release()
 	prepared, err := q.prepare(ctx, query, start, end, step)
 	if err != nil {
