@@ -815,6 +815,35 @@ components:
         - node
         - key
       type: object
+    AlertChannelStatus:
+      properties:
+        backlog:
+          description: How many messages wait.
+          format: int64
+          type: integer
+        name:
+          type: string
+        oldest:
+          description: The time of the oldest message that waits.
+          format: date-time
+          type: string
+        problem:
+          description: The message of its alert, or else the error of a message that waits.
+          type: string
+        state:
+          description: "unknown: no recent message shows that it works. behind: a message waits for another attempt. stuck: it delivers all but some messages. failing: it has a critical channel-failing."
+          enum:
+            - ok
+            - unknown
+            - behind
+            - stuck
+            - failing
+          type: string
+      required:
+        - name
+        - state
+        - backlog
+      type: object
     AlertClock:
       properties:
         counted:
@@ -2482,7 +2511,7 @@ components:
           format: date-time
           type: string
         problem:
-          description: The message of its alert.
+          description: The message of its alert, or why it is behind.
           type: string
         state:
           description: "behind: its oldest item has waited for 15 seconds. losing and failing: it has the alert destination-gap or destination-failed."
@@ -17385,6 +17414,56 @@ paths:
       tags:
         - accounts
       x-futago-role: admin
+  /api/v1/channel-status:
+    get:
+      description: Requires the role viewer.
+      operationId: channel-status
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/AlertChannelStatus"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List the state and the backlog of each channel
+      tags:
+        - alerts
+      x-futago-role: viewer
   /api/v1/channel-tests:
     post:
       description: Masked secrets are those of the stored channel. A failed delivery is a 409 with the cause. Requires the role operator.

@@ -65,7 +65,12 @@ func TestConsoleSituations(t *testing.T) {
 	c.agreesOn("jobs/tidy", []string{"waiting", "paused", "silenced"}, "/jobs", "/jobs?search=waiting", "/jobs/tidy")
 	c.agreesOn("triggers/nightly", []string{"paused", "silenced"}, "/schedule", "/jobs/tidy", "/schedule/edit?name=nightly", "/config?kind=triggers")
 
-	r.do(200, "PUT", "channels/chat", `{"name":"chat","webhook":{"url":"http://127.0.0.1:9/"}}`)
+	overQuota := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Retry-After", "3600") // any other failure is reported only after a minute
+		http.Error(w, "refused", http.StatusTooManyRequests)
+	}))
+	defer overQuota.Close()
+	r.do(200, "PUT", "channels/chat", fmt.Sprintf(`{"name":"chat","webhook":{"url":%q}}`, overQuota.URL))
 	r.do(200, "PUT", "routes/all", `{"name":"all","channels":["chat"],"group_wait":"0s"}`)
 	open := c.checkLatestValue()
 	c.agreesOn("channels/chat", []string{"failing"}, "/config?kind=channels&name=chat", "/config?kind=channels", "/config?kind=channels&search=failing")

@@ -20,7 +20,7 @@ func TestSimBusyUnitDidNotRun(t *testing.T) {
 		s.Set(alert.Routes, `{"name":"r","alerts":["port"],"channels":["repair"],"group_wait":"0s"}`)
 		for _, key := range []string{"first", "second"} {
 			raise(s, problem(key, alert.Critical))
-			time.Sleep(70 * time.Second)
+			time.Sleep(90 * time.Second)
 		}
 		raise(s, problem("second", alert.OK))
 		time.Sleep(90 * time.Second)

@@ -249,3 +249,5 @@ func (noFences) Status(context.Context) []fence.HostFencing { return nil }
 func (Empty) TimeZone(context.Context) (sitezone.Zone, error) { return "", nil }
 
 func (Empty) DestinationStatus(context.Context) ([]destination.Status, error) { return nil, nil }
+
+func (Empty) ChannelStatus(context.Context) ([]alert.ChannelStatus, error) { return nil, nil }
