@@ -93,7 +93,7 @@ func (a *API) addOptions(op *huma.Operation) {
 	query("dry_run", &huma.Schema{Type: huma.TypeBoolean}, "Validate without changing anything.")
 	ofKind := kinds.At(collectionOf(op.Path)) != nil
 	if ofKind {
-		query(declarative, &huma.Schema{Type: huma.TypeBoolean}, "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it.")
+		query(declarative, &huma.Schema{Type: huma.TypeBoolean}, "For tools that declare state: a node's removal takes no other object along.")
 	}
 	if collectionOf(op.Path) == nodesPath && op.Method != http.MethodDelete {
 		query("create_scopes", &huma.Schema{Type: huma.TypeBoolean}, "Create the missing scopes that a node lists.")
@@ -101,7 +101,8 @@ func (a *API) addOptions(op *huma.Operation) {
 	if ofKind || op.Method == http.MethodDelete || op.Path == templates.UpdatesPath || strings.HasPrefix(op.Path, repositoryPath) {
 		query("force", &huma.Schema{Type: huma.TypeBoolean}, "Remove what is in use. The "+warning.Header+" headers say what that does to its users.")
 	}
-	if op.Method != http.MethodDelete && op.Path != repositoryPath {
+	ofTemplates := collectionOf(op.Path) == templates.Templates.Path()
+	if ofTemplates || op.Method != http.MethodDelete && op.Path != repositoryPath {
 		query("assume", &huma.Schema{Type: huma.TypeArray, Items: text("")}, "CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.")
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/kinds"
@@ -32,8 +31,6 @@ type formBody struct {
 	Proposal *table[proposedRow]
 	// Shared names the nodes that a change reaches, if they are several.
 	Shared *futago.Fact
-	// OffersUpdates says that the page lists the templates that have a newer version.
-	OffersUpdates bool
 }
 
 // OffersNew reports whether the page has the button that creates an object. There is only one retention policy.
@@ -150,10 +147,6 @@ func (c *console) configPage(w http.ResponseWriter, r *http.Request, who Caller)
 			return list.export(w, r, plural)
 		}
 		b.List, b.Scripts = list, nil
-		b.OffersUpdates = plural == templates.Templates.Plural && c.mayChange(who, "monitors")
-		if b.OffersUpdates {
-			b.Scripts = []string{"uses.js"}
-		}
 	}
 	return c.show(w, r, "config", page{Title: s.Title, Name: name, Nav: cmp.Or(s.Nav, "/config"), Caller: who, Body: b})
 }

@@ -635,6 +635,10 @@ components:
             type: string
           description: The variables and series labels that Alertmanager channels got with it.
           type: object
+        found_at:
+          description: When an upgrade brought it to light. Such alerts share one message, and do not escalate.
+          format: date-time
+          type: string
         healthy:
           description: The subject has recovered, and the alert stays open only because it flaps.
           type: boolean
@@ -7732,10 +7736,10 @@ components:
           description: "Default: discover all local file systems."
           type: string
         pools:
-          description: Also measure the capacity of each ZFS pool.
+          description: Measure the capacity of each ZFS pool. Default true.
           type: boolean
         tmp:
-          description: Also measure a tmpfs at /tmp.
+          description: Measure a tmpfs at /tmp. Default true.
           type: boolean
       type: object
     MonitoringEndpoint:
@@ -8525,7 +8529,7 @@ components:
       additionalProperties: false
       properties:
         all_states:
-          description: "For table sensors: also read summary states, self-tests, and the states of parts that a MIB enumerates."
+          description: "For table sensors: read summary states, self-tests, and the states of parts that a MIB enumerates. Default true."
           type: boolean
         expect:
           description: Must match each value of a get or walk.
@@ -12913,9 +12917,6 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
-        outdated:
-          description: The template has an update for its monitors.
-          type: boolean
         paused:
           type: boolean
         template:
@@ -12985,16 +12986,13 @@ components:
         shipped:
           description: It comes with Futago, and the site has none of this name.
           type: boolean
-        update:
-          description: The version that an update would give its monitors. It is missing if they have it.
-          type: string
         version:
           description: A number for a shipped template, and a hash for one of the site's.
           type: string
         versions:
           additionalProperties:
             $ref: "#/components/schemas/TemplatesTemplate"
-          description: "Other definitions, by version: those that its monitors come from, and that of update."
+          description: "Other definitions, by version: those that its monitors come from, or have in applied files."
           type: object
       required:
         - shipped
@@ -15606,7 +15604,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -15726,7 +15724,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -15893,7 +15891,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -16018,7 +16016,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -16260,7 +16258,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -16381,7 +16379,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -16550,7 +16548,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -16676,7 +16674,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -16926,7 +16924,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -17046,7 +17044,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -17213,7 +17211,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -17338,7 +17336,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -17631,7 +17629,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -17752,7 +17750,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -17926,7 +17924,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -18052,7 +18050,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -18349,7 +18347,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -18470,7 +18468,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -18639,7 +18637,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -18765,7 +18763,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -18943,7 +18941,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -19064,7 +19062,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -19233,7 +19231,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -19359,7 +19357,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -19537,7 +19535,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -19658,7 +19656,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -19827,7 +19825,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -19953,7 +19951,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -20180,7 +20178,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -20300,7 +20298,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -20467,7 +20465,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -20592,7 +20590,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -20850,7 +20848,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -20970,7 +20968,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -21137,7 +21135,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -21262,7 +21260,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -21494,7 +21492,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -21614,7 +21612,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -21781,7 +21779,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -21906,7 +21904,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -22082,7 +22080,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -22202,7 +22200,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -22369,7 +22367,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -22494,7 +22492,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -22790,7 +22788,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -22910,7 +22908,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -23077,7 +23075,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -23202,7 +23200,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -23993,7 +23991,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -24113,7 +24111,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -24280,7 +24278,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -24405,7 +24403,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -24840,7 +24838,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -24956,7 +24954,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -25124,7 +25122,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -25251,7 +25249,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -25575,7 +25573,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -25695,7 +25693,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -25862,7 +25860,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -25987,7 +25985,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -26437,7 +26435,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -26606,7 +26604,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -26734,7 +26732,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -26914,7 +26912,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -27032,7 +27030,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -27208,7 +27206,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -27335,7 +27333,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -27969,7 +27967,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -28090,7 +28088,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -28259,7 +28257,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -28385,7 +28383,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -28767,7 +28765,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -28881,7 +28879,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -29002,7 +29000,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -29176,7 +29174,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -29302,7 +29300,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -29559,7 +29557,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -29686,7 +29684,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -29856,7 +29854,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -29985,7 +29983,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -30290,7 +30288,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -30410,7 +30408,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -30577,7 +30575,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -30702,7 +30700,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -31050,7 +31048,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -31170,7 +31168,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -31337,7 +31335,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -31462,7 +31460,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -31699,7 +31697,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -31820,7 +31818,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -31989,7 +31987,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -32115,7 +32113,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -33335,7 +33333,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -33455,7 +33453,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -33622,7 +33620,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -33747,7 +33745,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -33923,7 +33921,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -34043,7 +34041,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -34210,7 +34208,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -34335,7 +34333,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -34512,7 +34510,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -34633,7 +34631,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -34802,7 +34800,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -34928,7 +34926,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -35222,7 +35220,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -35343,7 +35341,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -35512,7 +35510,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -35638,7 +35636,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -36701,7 +36699,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -36866,7 +36864,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -37016,7 +37014,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -37955,7 +37953,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -38073,7 +38071,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -38245,7 +38243,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -38363,7 +38361,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -38541,7 +38539,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -38751,7 +38749,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -38920,7 +38918,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -39046,7 +39044,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -39223,7 +39221,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -39343,7 +39341,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -39510,7 +39508,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -39635,7 +39633,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -40110,7 +40108,7 @@ paths:
       x-futago-role: operator
   /api/v1/template-updates:
     post:
-      description: They follow its newest version, together or not at all. The nodes' values, overrides, pauses and the site's edits stay. Requires the role operator.
+      description: With restore, those that were removed are created again, together or not at all. The nodes' values, overrides, pauses and the site's edits stay. Requires the role operator.
       operationId: update-template
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -40191,7 +40189,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Update a template's monitors
+      summary: Restore a template's monitors
       tags:
         - monitoring
       x-futago-permission: monitors:write
@@ -40441,7 +40439,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -40562,7 +40560,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -40572,6 +40570,13 @@ paths:
           name: force
           schema:
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       responses:
         "200":
           content:
@@ -40731,7 +40736,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -40857,7 +40862,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -41218,7 +41223,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -41330,7 +41335,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -41610,7 +41615,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -41727,7 +41732,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -41901,7 +41906,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -42029,7 +42034,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -42281,7 +42286,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -42401,7 +42406,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -42568,7 +42573,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -42693,7 +42698,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -42869,7 +42874,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -42991,7 +42996,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -43159,7 +43164,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:
@@ -43292,7 +43297,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+        - description: "For tools that declare state: a node's removal takes no other object along."
           in: query
           name: declarative
           schema:

@@ -78,6 +78,7 @@ type Alert struct {
 	FirstSeen     time.Time `json:"first_seen,omitzero" doc:"The first check that showed the problem, if that was earlier."`
 	ChangedAt     time.Time `json:"changed_at"`
 	DataChangedAt time.Time `json:"data_changed_at,omitzero" doc:"When it last lost or regained its data without a change of priority."`
+	FoundAt       time.Time `json:"found_at,omitzero" since:"9" doc:"When an upgrade brought it to light. Such alerts share one message, and do not escalate."`
 	// ExpiresAt is when the alert resolves unless another problem signal arrives.
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
 	Sender    string    `json:"sender,omitzero" doc:"Who has posted it. It does not expire while that sender is silent or refused."`

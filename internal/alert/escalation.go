@@ -45,7 +45,7 @@ func (s *State) count(p *policy, a *Alert, routes []*Route, w withholding) {
 		}
 	}
 	for _, r := range routes {
-		if a.clock(r.Name) < 0 && counts(r) {
+		if a.clock(r.Name) < 0 && counts(r) && !a.IsFinding() {
 			c := Clock{Route: r.Name, Since: p.now}
 			if !a.toldAt.IsZero() {
 				c.Since = a.toldAt

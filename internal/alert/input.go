@@ -58,6 +58,8 @@ type Signal struct {
 	Explainers []Explainer
 	// Condition is the fault of a device's part that the signal is about, if any.
 	Condition PartCondition
+	// Finding says that a check which an upgrade has added or changed has found this when it first ran.
+	Finding bool
 	// JustEnabled says that the port of a lost link was shut down until now.
 	JustEnabled bool
 }

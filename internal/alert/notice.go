@@ -20,6 +20,9 @@ type Message struct {
 	// Digest says that a rate limit or a backlog has merged several notifications.
 	Digest bool     `json:"digest,omitempty"`
 	Alerts []Notice `json:"alerts"`
+	// Upgrade says that it lists what an upgrade has brought to light. Unlisted counts the alerts that it has no room for.
+	Upgrade  bool `json:"upgrade,omitzero" since:"9"`
+	Unlisted int  `json:"unlisted,omitzero" since:"9"`
 	// Done names the parts that earlier attempts finished, such as a mail's recipients.
 	Done []string `json:"-"`
 	// Only, if set, names the recipients of this attempt. The others await an earlier message.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago/internal/fact/alertfact"
@@ -43,7 +44,9 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 	}
 	s.Configure(c)
 	p, lanes, taken := &s.policy, map[string][]due{}, map[turn]bool{}
+	s.beginFallback(now)
 	p.update(c, now)
+	p.allowFallback(!s.counters.Fallback.IsZero())
 	p.useAlerts(s.open, s.critical, s.conditions)
 	s.announceRestore(now)
 	s.reportOverflow(now)
@@ -67,6 +70,9 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 				lane := d.lane()
 				if a.Name == jobStarted && d.route.wait() == 0 {
 					lane = " " + lane // it sorts first, so a short job's start precedes its end
+				}
+				if p.isSummarised(d) {
+					lane = summaryLane + d.channel
 				}
 				d.crowd = s.capacity.pool.Held(s.capacity.holders[id])
 				lanes[lane], taken[t] = append(lanes[lane], d), true
@@ -92,7 +98,11 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 	}
 	budget := maxNotices
 	for _, lane := range slices.Sorted(maps.Keys(lanes)) {
-		budget = s.send(now, lanes[lane], budget)
+		if strings.HasPrefix(lane, summaryLane) {
+			budget = s.summarise(now, lanes[lane], budget)
+		} else {
+			budget = s.send(now, lanes[lane], budget)
+		}
 	}
 	return s.tend(now) || more || budget < maxNotices
 }
@@ -173,6 +183,7 @@ func (a *Alert) owesOccurrences() bool {
 // evaluate returns what an alert owes now, and whether it waits to learn that.
 func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 	routes, closed := p.routesOf(a)
+	s.noteNewlyRouted(p, a, routes)
 	s.noteReporter(a)
 	w := s.withheld(p, a, routes)
 	if a.Open() {
@@ -202,6 +213,7 @@ func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 			return s.evaluate(p, a) // its channel was not passed over while the peak might be due
 		}
 	}
+	list = slices.DeleteFunc(list, p.spares)
 	if shown.reason != a.Withheld || shown.hold != a.Hold {
 		s.withhold(a, p.now, shown)
 	}
@@ -339,6 +351,9 @@ func (p *policy) routesOf(a *Alert) (routes []*Route, closed string) {
 
 // tells reports whether a channel can carry an alert.
 func (p *policy) tells(a *Alert, channel string) bool {
+	if p.Traits[channel].acts() && p.fallsBack(a) {
+		return false
+	}
 	// A channel that works reports its own stuck messages.
 	isOwnFailure := a.Subject == failingChannel(channel) && a.Priority != Warning && a.notified(channel) < 0
 	return !isOwnFailure && p.Traits[channel].Heartbeat == 0
@@ -360,6 +375,8 @@ func (p *policy) firstNotices(a *Alert, routes []*Route, withheld string) (list 
 				case a.notified(d.channel) >= 0 || slices.Contains(a.Closed, d.channel):
 				case !p.tells(a, d.channel):
 					withheld = "channel " + d.channel + " cannot carry this alert, so it waits for another route or an escalation"
+				case p.spares(d):
+					withheld = "channel " + d.channel + " is not told of what an upgrade has brought to light"
 				case p.Traits[d.channel].Job && a.Priority.Closes():
 					withheld = "the problem was over before channel " + d.channel + " started its job"
 				default:

@@ -160,14 +160,17 @@ type routing struct {
 	index  byPlace
 	known  findings[[]*Route]
 	sets   map[string][]*Route // alerts share equal lists
+	// takesNodeless says that a route selects built-in alerts without a node, and awaitsFallback that the cluster version is too low for the fallback.
+	takesNodeless, awaitsFallback bool
 }
 
 func (x *routing) update(list []Route) {
 	if x.known != nil && same(x.list, list) && len(x.sets) < MaxLive {
 		return
 	}
-	*x = routing{list, map[string]*Route{}, byPlace{}, findings[[]*Route]{}, map[string][]*Route{}}
+	*x = routing{list: list, byName: map[string]*Route{}, index: byPlace{}, known: findings[[]*Route]{}, sets: map[string][]*Route{}}
 	for i := range list {
+		x.takesNodeless = x.takesNodeless || list[i].takesNodeless()
 		x.byName[list[i].Name] = &list[i]
 		x.index.add(i, list[i].On)
 	}
@@ -178,7 +181,7 @@ func (p *policy) selecting(a *Alert) []*Route {
 	x := &p.routing
 	return x.known.of(a, func() (routes []*Route) {
 		set := make([]byte, len(x.list)/8+1)
-		for _, i := range p.candidatesOf(x.index, a) {
+		for _, i := range p.candidateRoutes(a) {
 			if p.routes(&x.list[i], a) {
 				routes = append(routes, &x.list[i])
 				set[i/8] |= 1 << (i % 8)

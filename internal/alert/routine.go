@@ -21,6 +21,8 @@ type Traits struct {
 	PerAlert bool
 	// Job says that it starts jobs, rather than telling people.
 	Job bool
+	// Command says that it runs a program.
+	Command bool
 	// Acknowledges says that its messages have links to acknowledge.
 	Acknowledges bool
 	// Ownerless says that its format cannot name who took an alert.

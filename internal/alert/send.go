@@ -165,6 +165,12 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 	m := &Delivery{Number: s.counters.Messages, start: now, Message: Message{
 		ID: fmt.Sprintf("%s-%d", s.nonce, s.counters.Messages), Route: group[0].route.Name, Channel: group[0].channel, At: now, Digest: digest,
 	}}
+	s.addNotices(now, m, group)
+	s.enqueue(m)
+}
+
+// addNotices puts notifications into a message, and records them in their alerts.
+func (s *State) addNotices(now time.Time, m *Delivery, group []due) {
 	for _, d := range group {
 		a := d.alert
 		n := Notice{ID: a.ID, Subject: a.Subject, Priority: a.Priority, Message: a.Message, Since: a.Since, Reason: d.reason, NoData: a.NoData, Flapping: a.Flapping}
@@ -233,6 +239,10 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 		a.dropPending(m.Channel)
 		s.log(a, now, fmt.Sprintf("notification (%s) to channel %s by route %s", d.reason, m.Channel, m.Route)).Delivery = m.Number
 	}
+}
+
+// enqueue adds a complete message to the outbox.
+func (s *State) enqueue(m *Delivery) {
 	slices.SortStableFunc(m.Alerts, func(x, y Notice) int { return y.Priority.Rank() - x.Priority.Rank() })
 	m.Status = statusOf(m.Alerts)
 	s.queueOf(m.Channel).add(m)

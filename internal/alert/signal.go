@@ -55,7 +55,11 @@ func (s *State) signal(now time.Time, sig Signal) {
 	if a != nil && sig.Renews {
 		again = s.renew(a, now) || again
 	}
-	switch c := s.changeOf(a, sig, again); c {
+	c := s.changeOf(a, sig, again)
+	if a != nil {
+		a.noteFinding(now, sig, c)
+	}
+	switch c {
 	case ignored:
 	case informed:
 		s.inform(now, sig)
@@ -162,6 +166,7 @@ func (s *State) begin(now time.Time, sig Signal) {
 	a := s.raise(now, sig.Subject)
 	a.Beside = s.opensBeside(sig.Subject)
 	a.onset = sig.Onset
+	a.noteFinding(now, sig, opened)
 	if earlier := now.Sub(sig.FirstSeen); earlier > time.Second && earlier < longestConfirmation {
 		a.FirstSeen = sig.FirstSeen
 	}

@@ -24,6 +24,8 @@ const Sequence = "alerts"
 type counters struct {
 	Alerts   uint64 `json:"alerts"`
 	Messages uint64 `json:"messages"`
+	// Fallback is the time from which built-in alerts fall back on scoped routes.
+	Fallback time.Time `json:"fallback,omitzero" since:"9"`
 }
 
 const classCounters record.Class[counters] = "alert counters"
@@ -58,6 +60,8 @@ type State struct {
 
 	// announced is the start of the last lost history that the channels have heard of.
 	announced time.Time
+	// unlisted has the message that has counted an alert for a channel, until the alert records that.
+	unlisted map[summaryEntry]uint64
 	// endedRules is what [State.TakeEndedRules] returns.
 	endedRules []Subject
 
@@ -144,6 +148,7 @@ func put[T any](s *State, c record.Class[T], name string, v T) {
 
 // Accept processes an input.
 func (s *State) Accept(now time.Time, in Input) {
+	s.beginFallback(now)
 	s.batch.Writes = append(s.batch.Writes, in.Writes...)
 	s.batch.Events = append(s.batch.Events, in.Events...)
 	for _, sig := range in.Signals {

@@ -24,15 +24,15 @@ var _ = declare(Type{
 // Disk measures file systems.
 type Disk struct {
 	Path  string `json:"path,omitempty" vars:"text" doc:"Default: discover all local file systems."`
-	Tmp   bool   `json:"tmp,omitzero" doc:"Also measure a tmpfs at /tmp."`
-	Pools bool   `json:"pools,omitzero" doc:"Also measure the capacity of each ZFS pool."`
+	Tmp   *bool  `json:"tmp,omitzero" nullable:"false" doc:"Measure a tmpfs at /tmp. Default true."`
+	Pools *bool  `json:"pools,omitzero" nullable:"false" doc:"Measure the capacity of each ZFS pool. Default true."`
 }
 
 func (d *Disk) validate() error {
 	if d.Path == "" {
 		return nil
 	}
-	return cmp.Or(validatePath("path", d.Path), require(!d.Tmp && !d.Pools, "path: cannot be combined with tmp or pools"))
+	return cmp.Or(validatePath("path", d.Path), require(!IsOn(d.Tmp) && !IsOn(d.Pools), "path: cannot be combined with tmp or pools"))
 }
 
 // withUnmountedPath keeps the file system beneath a former mount point from standing in for it.

@@ -83,7 +83,7 @@ type SNMP struct {
 
 	Links     string  `json:"links,omitzero" enum:"all,important" doc:"For table interfaces: the ports whose lost link raises an alert. Default: all that have been up."`
 	Important Pattern `json:"important,omitzero" doc:"Makes the ports important whose name or description matches."`
-	AllStates bool    `json:"all_states,omitzero" doc:"For table sensors: also read summary states, self-tests, and the states of parts that a MIB enumerates."`
+	AllStates *bool   `json:"all_states,omitzero" nullable:"false" doc:"For table sensors: read summary states, self-tests, and the states of parts that a MIB enumerates. Default true."`
 }
 
 // SensorMetrics are the values that a device's sensor may have.
@@ -121,7 +121,7 @@ func (s SNMP) validate() error {
 		require(s.ReservePercent == nil || *s.ReservePercent >= 0 && *s.ReservePercent < 100, "reserve_percent: must be at least 0 and below 100"),
 		oneOf("links", s.Links, "all", importantLinks), require(s.Links == "" || s.Table == "interfaces", "links: needs table: interfaces"),
 		require(s.Important == "" || s.ChoosesLinks(), "important: needs links: important"), s.Important.validate("important"),
-		require(!s.AllStates || s.Table == "sensors", "all_states: needs table: sensors"),
+		require(!IsOn(s.AllStates) || s.Table == "sensors", "all_states: needs table: sensors"),
 		require(s.Process == "" || s.Table == "processes", "process: needs table: processes"), s.Expect.validate("expect"), s.Process.validate("process"))
 }
 

@@ -32,15 +32,16 @@ func (o Override) validateLink(t *Type) error {
 	return oneOf("link", string(o.Link), string(LinkAlert), string(LinkQuiet))
 }
 
-// linkAlerts decides for one port. The last override that applies wins.
-func (p *Policy) linkAlerts(item *Item, port *Port) LinkAlerts {
+// linkAlerts decides for one port. The last override that applies wins. An open alert outlasts a narrower
+// choice of ports, as after an upgrade of the template.
+func (p *Policy) linkAlerts(item *Item, port *Port, hasAlert bool) LinkAlerts {
 	for _, o := range slices.Backward(p.overrides) {
 		if o.Link != "" && (o.Key == "" || o.Key == item.Key) {
 			return o.Link
 		}
 	}
 	isChosen := p.Include != "" || item.Port.Chosen
-	if !p.SNMP.ChoosesLinks() || isChosen || port.Important {
+	if !p.SNMP.ChoosesLinks() || isChosen || port.Important || hasAlert {
 		return LinkAlert
 	}
 	return LinkQuiet
@@ -99,7 +100,7 @@ func (s *State) judgeLink(p *Policy, item *Item, port *Port) {
 	if item.Outcome == Down && item.Port.Important && i.used { // every port of its device is
 		port.Important = true
 	}
-	item.Port.link = p.linkAlerts(item, port)
+	item.Port.link = p.linkAlerts(item, port, item.Outcome == Down && i.hasLoss())
 	port.Quiet = item.Port.link == LinkQuiet
 	item.lost = item.Outcome == Down || item.Outcome == Pending
 	switch {

@@ -91,6 +91,7 @@ func (c Check) For(n *futago.Node) (_ Check, err error) {
 	if err := c.HTTP.CheckServer(n); err != nil {
 		return Check{}, err
 	}
+	c = c.WithOptionalParts(true)
 	rewrite(reflect.ValueOf(&c).Elem(), "", func(tag reflect.StructTag, text string) string {
 		text, failed := Variables{Node: n, InURL: tag.Get("vars") == "url"}.Expand(text)
 		err = cmp.Or(err, failed)

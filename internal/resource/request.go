@@ -13,7 +13,7 @@ import (
 type Request struct {
 	DryRun, Force bool
 	// Declarative says that the client is a tool that declares the state of each object. A node's removal
-	// then takes no other object along, and a template's change reaches its monitors.
+	// then takes no other object along.
 	Declarative bool
 	// CreatesScopes creates the missing scopes that a node lists.
 	CreatesScopes bool

@@ -41,7 +41,7 @@ func fileSystems(c *monitoring.Disk) measurement {
 		ctx, cancel := withShare(ctx, 0.5) // ZFS's programs may hang
 		defer cancel()
 		r = append(r, known.destroyed(ctx, rules, runZFS)...)
-		if c.Pools {
+		if monitoring.IsOn(c.Pools) {
 			r = append(r, poolUsage(ctx, hostFiles, runZFS)...)
 		}
 		return r.OrUnknown("no local file system was found"), nil
@@ -56,7 +56,7 @@ func localUsage(ctx context.Context, c *monitoring.Disk, rules mountRules) (r mo
 	}
 	seen := map[string]bool{}
 	for _, m := range mounts {
-		isTmp := c.Tmp && m.Mountpoint == "/tmp" && m.Fstype == "tmpfs"
+		isTmp := monitoring.IsOn(c.Tmp) && m.Mountpoint == "/tmp" && m.Fstype == "tmpfs"
 		isLocal := m.Mountpoint == "/" || slices.Contains(localTypes, m.Fstype)
 		isNew := !seen[m.Mountpoint] && (isTmp || !seen[m.Device]) // each tmpfs has the same device
 		isDisk := isLocal || isTmp

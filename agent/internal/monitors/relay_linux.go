@@ -61,7 +61,7 @@ func (r *relay) checker(a *monitoring.Assignment, o *outbox) monitoring.Checker 
 	n, secrets := a.Target.Opened()
 	var check monitoring.Checker
 	if s := a.Check.SNMP; s != nil && s.Profiled() {
-		check = checks.Device(&device.Reader{Table: s.Table, AllStates: s.AllStates}, n, opened{}, r.currentProfiles)
+		check = checks.Device(&device.Reader{Table: s.Table, AllStates: monitoring.IsOn(s.AllStates)}, n, opened{}, r.currentProfiles)
 	} else if a.Check.EventLog != nil {
 		check = eventlog.Remote(a.Check.EventLog, n, opened{}, a.Timeout.D(), eventCursor{a, o})
 	} else if a.Check.SQL != nil && a.Target.Local && staysOnHost(&a.Check) {

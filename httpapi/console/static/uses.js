@@ -76,37 +76,6 @@ const uses = (() => {
     location.reload();
   }
 
-  // update shows what a template's newest version would change, and applies it if the reader agrees.
-  async function update(template) {
-    const { reply } = await direct("POST", "template-updates?dry_run=true", { template });
-    const lines = [
-      reply.added && t("Adds {}", reply.added.join(", ")),
-      reply.changed && t("Changes {}", reply.changed.join(", ")),
-      reply.removed && t("Removes {}", reply.removed.join(", ")),
-    ].filter(Boolean);
-    if (
-      !(await ui.confirm(
-        t("Update template {} on all its nodes?", template),
-        lines.concat(await Promise.all((reply.warnings ?? []).map((w) => errorText(w)))),
-      ))
-    )
-      return;
-    await direct("POST", "template-updates", { template });
-    ui.flash(t("Saved {}.", template));
-    location.reload();
-  }
-  const updateOffer = (template, writes) =>
-    ui.submits(
-      h(
-        "form",
-        { className: "body use update", ariaLabel: t("Template {}", template) },
-        h("span", {}, t("Template {} has a newer version. Its checks stay as they are until you update it.", template)),
-        writes &&
-          h("span", { className: "buttons push" }, h("button", { className: "quiet small" }, t("Review the update"))),
-      ),
-      () => update(template),
-    );
-
   async function show(panel) {
     const { node, writes, removes, site } = panel.dataset,
       list = await of(node);
@@ -152,9 +121,7 @@ const uses = (() => {
         ),
         (_, action) => operate(node, use, action),
       );
-    panel.replaceChildren(
-      ...list.flatMap((use) => (use.outdated ? [row(use), updateOffer(use.template, writes)] : row(use))),
-    );
+    panel.replaceChildren(...list.flatMap((use) => row(use)));
     panel.hidden = !list.length;
   }
   const panel = document.getElementById("uses");
@@ -163,16 +130,6 @@ const uses = (() => {
       panel.replaceChildren(h("p", { className: "body sub" }, await errorText(e.message)));
       panel.hidden = false;
     });
-  }
-  const updates = document.getElementById("template-updates");
-  if (updates) {
-    direct("GET", "available-templates").then(
-      ({ reply }) => {
-        updates.replaceChildren(...reply.filter((x) => x.update).map((x) => updateOffer(x.name, true)));
-        updates.hidden = !updates.children.length;
-      },
-      async (e) => ui.toast(await errorText(e.message), "bad"),
-    );
   }
   return { of, title, query, isNamedIn, label, tests, send, preview };
 })();

@@ -75,8 +75,8 @@ func templateRoutes(r routes) {
 		return done, err
 	})
 	update := huma.Operation{
-		OperationID: "update-template", Method: http.MethodPost, Path: templates.UpdatesPath, Tags: tags, Summary: "Update a template's monitors",
-		Description: "They follow its newest version, together or not at all. The nodes' values, overrides, pauses and the site's edits stay.",
+		OperationID: "update-template", Method: http.MethodPost, Path: templates.UpdatesPath, Tags: tags, Summary: "Restore a template's monitors",
+		Description: "With restore, those that were removed are created again, together or not at all. The nodes' values, overrides, pauses and the site's edits stay.",
 	}
 	rest.Errors(&update, http.StatusNotFound)
 	rest.Handle(r, update, rest.Writes("monitors"), func(ctx context.Context, monitors service.Monitors, in *rest.Body[templates.TemplateUpdate]) (templates.UpdateOutcome, error) {

@@ -34,6 +34,7 @@ func (h *Heartbeat) send(ctx context.Context, _ *Sender, l *letter) error {
 // Traits returns what the outbox must know about the channel's transport.
 func (c *Channel) Traits() alert.Traits {
 	t := alert.Traits{Job: c.Job != nil, Renew: c.Alertmanager != nil, PerAlert: c.Job != nil || c.Webhook != nil && c.Webhook.Preset == pagerDuty}
+	t.Command = c.Command != nil
 	t.Acknowledges = c.Acknowledge
 	t.Incidents = c.Webhook != nil && c.Webhook.Preset == pagerDuty
 	t.RefreshToken = c.Mail != nil && c.Mail.OAuth2 != nil && c.Mail.OAuth2.RefreshToken != ""

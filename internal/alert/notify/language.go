@@ -24,9 +24,12 @@ type language struct {
 
 var languages = map[string]language{
 	"en": {
-		subject: `[{{upper .Alert.Label}}{{if .Alert.Over}}, OVER{{else if and .Alert.NoData (ne .Alert.Priority "unknown")}}, NO DATA{{end}}] {{.Alert.Title}}{{with slice .Alerts 1}} and {{len .}} more` +
+		subject: `{{if .Upgrade}}After the upgrade: {{end}}[{{upper .Alert.Label}}{{if .Alert.Over}}, OVER{{else if and .Alert.NoData (ne .Alert.Priority "unknown")}}, NO DATA{{end}}] {{.Alert.Title}}{{with slice .Alerts 1}} and {{len .}} more` +
 			`{{else}}{{with brief .Alert}}: {{.}}{{end}}{{if .Alert.Recovered}}, after {{span .Alert.Lasted}}{{end}}{{end}}`,
-		text: `{{range .Alerts}}{{upper .Label}}{{if .Over}} (already over){{end}}: {{.Title}}{{if .Flapping}} (flapping){{end}}{{if .NoData}} (no data){{end}}
+		text: `{{if .Upgrade}}The upgrade of Futago has brought these alerts to light. They may be old, and do not escalate.
+{{with .Unlisted}}Further alerts that are not listed: {{.}}. See futago alerts.
+{{end}}
+{{end}}{{range .Alerts}}{{upper .Label}}{{if .Over}} (already over){{end}}: {{.Title}}{{if .Flapping}} (flapping){{end}}{{if .NoData}} (no data){{end}}
 {{.Message}}
 {{with .Was}}The problem was: {{statement .}}
 {{end}}{{with .Advice}}Advice: {{statement .}}
@@ -48,9 +51,12 @@ var languages = map[string]language{
 		spokenUnits: [4]string{" d ", " h ", " min ", " s "},
 	},
 	"ja": {
-		subject: `【{{word .Alert.Label}}{{if .Alert.Over}}・終了済み{{else if and .Alert.NoData (ne .Alert.Priority "unknown")}}・データなし{{end}}】{{with .Alert.Node}}{{.}}: {{end}}{{.Alert.Name}}{{with .Alert.Shown.Key}} [{{.}}]{{end}}{{with slice .Alerts 1}} ほか{{len .}}件` +
+		subject: `{{if .Upgrade}}アップグレード後: {{end}}【{{word .Alert.Label}}{{if .Alert.Over}}・終了済み{{else if and .Alert.NoData (ne .Alert.Priority "unknown")}}・データなし{{end}}】{{with .Alert.Node}}{{.}}: {{end}}{{.Alert.Name}}{{with .Alert.Shown.Key}} [{{.}}]{{end}}{{with slice .Alerts 1}} ほか{{len .}}件` +
 			`{{else}}{{with brief .Alert}}: {{.}}{{end}}{{if .Alert.Recovered}}（継続時間 {{span .Alert.Lasted}}）{{end}}{{end}}`,
-		text: `{{range .Alerts}}{{word .Label}}{{if .Over}}（すでに終了）{{end}}: {{.Name}}{{with .Shown.Key}} [{{.}}]{{end}}{{if .Flapping}}（状態が不安定）{{end}}{{if .NoData}}（データなし）{{end}}
+		text: `{{if .Upgrade}}Futago のアップグレードで次のアラートが見つかりました。以前からの障害の可能性があり、エスカレーションはしません。
+{{with .Unlisted}}ここに載っていないアラート: {{.}} 件。futago alerts で確認してください。
+{{end}}
+{{end}}{{range .Alerts}}{{word .Label}}{{if .Over}}（すでに終了）{{end}}: {{.Name}}{{with .Shown.Key}} [{{.}}]{{end}}{{if .Flapping}}（状態が不安定）{{end}}{{if .NoData}}（データなし）{{end}}
 {{.Message}}
 {{with .Was}}発生していた問題: {{statement .}}
 {{end}}{{with .Advice}}対処: {{statement .}}

@@ -96,27 +96,6 @@ var (
 
 // A change of a template.
 var (
-	MonitorsStay = fact.Declare(fact.Kind{
-		Code: "monitors-stay", Params: "template monitors",
-		English:        "template {template}: these monitors exist, and stay as they are: {monitors}",
-		Advice:         "edit or remove them, or apply the template again to rewrite them",
-		Japanese:       "テンプレート {template}: 次の監視はすでに存在し、変更されません: {monitors}",
-		JapaneseAdvice: "編集または削除するか、テンプレートを適用し直して書き換えてください",
-	})
-	MonitorsOutdated = fact.Declare(fact.Kind{
-		Code: "monitors-outdated", Params: "template monitors",
-		English:        "template {template}: these monitors exist, and stay as they are: {monitors}",
-		Advice:         "to update them, run futago template update {template}",
-		Japanese:       "テンプレート {template}: 次の監視はすでに存在し、変更されません: {monitors}",
-		JapaneseAdvice: "更新するには futago template update {template} を実行してください",
-	})
-	ParameterNeedsUpdate = fact.Declare(fact.Kind{
-		Code: "parameter-needs-update", Params: "template parameter",
-		English:        "the monitors of template {template} come from an earlier version, which has no parameter {parameter}",
-		Advice:         "run futago template update {template} first",
-		Japanese:       "テンプレート {template} の監視は以前のバージョンから作成されており、パラメーター {parameter} がありません",
-		JapaneseAdvice: "先に futago template update {template} を実行してください",
-	})
 	FileOverridesTemplate = fact.Declare(fact.Kind{
 		Code: "file-overrides-template", Params: "template objects",
 		English:        "these objects do not follow template {template}, because the files define them: {objects}",

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/templates"
@@ -47,8 +46,7 @@ type templateChange struct {
 	repository *command.ChangeRepository
 }
 
-// followTemplates completes the plan of a change of templates. A declarative one reaches their
-// monitors, and any other names those that it leaves.
+// followTemplates completes the plan of a change of templates with their monitors, unless the client plans those itself.
 func (e Editor) followTemplates(ctx context.Context, p *plan) error {
 	t, err := e.newTemplateChange(ctx)
 	if err != nil {
@@ -67,10 +65,10 @@ func (e Editor) followTemplates(ctx context.Context, p *plan) error {
 			continue
 		}
 		next := templates.Lookup(t.before.all, w.Name).Becomes(*templates.Lookup(after, w.Name), t.before.Monitors)
-		if resource.RequestOf(ctx).Declarative {
-			err = t.declare(ctx, next, w.Value == nil)
+		if slices.Contains(resource.RequestOf(ctx).Assumed, templates.Planned) {
+			err = t.keepVersions(next.Name, next.EarlierVersions())
 		} else {
-			err = t.leave(next)
+			err = t.declare(ctx, next, w.Value == nil)
 		}
 		if err != nil {
 			return err
@@ -91,7 +89,7 @@ func (e Editor) newTemplateChange(ctx context.Context) (t templateChange, err er
 	return t, err
 }
 
-// UpdateTemplate has a template's monitors follow its newest version, in one entry.
+// UpdateTemplate has a template's monitors match its definition again, in one entry.
 func (e Editor) UpdateTemplate(ctx context.Context, in templates.TemplateUpdate) (out templates.UpdateOutcome, _ error) {
 	name := in.Template
 	err := e.edit(ctx, func(ctx context.Context, _ bool) (plan, error) {
@@ -99,11 +97,10 @@ func (e Editor) UpdateTemplate(ctx context.Context, in templates.TemplateUpdate)
 		if err != nil {
 			return plan{}, err
 		}
-		installed := templates.Lookup(t.before.all, name)
-		if !installed.Exists() {
+		next := templates.Lookup(t.before.all, name)
+		if !next.Exists() {
 			return plan{}, futago.Errorf(futago.CodeNotFound, "template %q does not exist", name).WithAction("see futago template list")
 		}
-		next := installed.Updated(t.before.Monitors)
 		t.restores = in.Restore
 		planned, err := t.follow(ctx, next)
 		if err != nil {
@@ -117,19 +114,6 @@ func (e Editor) UpdateTemplate(ctx context.Context, in templates.TemplateUpdate)
 		return plan{batch: t.overlay.batch, notes: t.overlay.notes}, e.checkCredentialUsers(ctx, writes)
 	})
 	return out, err
-}
-
-// leave names the monitors that stay as they are, and keeps the definitions that they come from.
-func (t *templateChange) leave(next *templates.Available) error {
-	outdated := next.Outdated(t.before.Site)
-	if len(outdated) > 0 {
-		warning := inputfact.MonitorsStay
-		if next.Exists() {
-			warning = inputfact.MonitorsOutdated
-		}
-		t.overlay.notes = append(t.overlay.notes, fact.Text(warning.New(next.Name, human.Few(outdated))))
-	}
-	return t.keepVersions(next.Name, next.EarlierVersions())
 }
 
 // keepVersions stores exactly these earlier definitions of a template.

@@ -118,19 +118,14 @@ func TestEditsOfATemplatesMonitor(t *testing.T) {
 	d.wantSameValues()
 }
 
-func TestReleasedWritesOfATemplateChangeNoMonitor(t *testing.T) {
+func TestMonitorsFollowWithoutDeclarative(t *testing.T) {
 	d := newDeclared(t)
 	d.released = true
-	d.warned(d.set(fmt.Sprintf(ownTemplate, 90)), "stay as they are: own-port, own-port-copied; to update them, run futago template update own")
-	warnings, err := d.template(resource.Change{Remove: "own"})
-	d.Must(err)
-	d.warned(warnings, "stay as they are: own-port, own-port-copied")
-	d.stores(monitoring.Monitors, "own-port", `"port":80`)
-
-	d.released = false
-	d.warned(d.set(fmt.Sprintf(ownTemplate, 91)), "")
-	d.stores(monitoring.Monitors, "own-port", `"port":91`)
-	d.stores(monitoring.Monitors, "own-port-copied", `"port":91`)
+	d.warned(d.set(fmt.Sprintf(ownTemplate, 90)), "")
+	d.stores(monitoring.Monitors, "own-port", `"port":90`)
+	d.stores(monitoring.Monitors, "own-port-copied", `"port":90`)
+	_, err := d.template(resource.Change{Remove: "own"})
+	d.refused(err, "still monitors copied, plain, valued")
 }
 
 func TestRemovedTemplateLeavesNothing(t *testing.T) {

@@ -346,9 +346,7 @@ func (e *editing) step() string {
 		t.definition, site.released = e.revised(t.definition), what == "set"
 		detail = t.json(name)
 		site.set(detail)
-		if what == "declare" {
-			t.follow()
-		}
+		t.follow()
 	case "update":
 		e.update(templates.TemplateUpdate{Template: name})
 		t.follow()
@@ -430,7 +428,7 @@ func TestRandomEditsOfTemplates(t *testing.T) {
 	}
 }
 
-// The same holds in the cluster of an earlier release, whose upgrade changes no check.
+// The same holds in the cluster of an earlier release, after its upgrade.
 func TestRandomEditsOfTemplatesAfterAnUpgrade(t *testing.T) {
 	for seed, stored := range []replicatest.Stored{replicatest.StoredV3, replicatest.StoredV4, replicatest.StoredV5, replicatest.StoredV6, replicatest.StoredV7} {
 		t.Run(string(stored), func(t *testing.T) {
@@ -450,6 +448,7 @@ func TestRandomEditsOfTemplatesAfterAnUpgrade(t *testing.T) {
 					t.Errorf("monitor %s has the origin %+v", m.Name, m.From)
 				}
 			}
+			o.Must(o.Editor().UpgradeChecks(t.Context()))
 			editAtRandom(o, uint64(seed)+100, 20, false) //nolint:gosec // it is an index
 		})
 	}

@@ -95,8 +95,11 @@ func TestExportWithANewMemberOnANewCluster(t *testing.T) {
 
 func TestMonitorsOfARemovedTemplateCanBeDropped(t *testing.T) {
 	d := newDeclared(t)
-	d.released = true
-	_, err := d.template(resource.Change{Remove: "own"})
+	_, err := d.send(func(ctx context.Context) error {
+		resource.RequestOf(ctx).Assumed = []resource.Target{templates.Planned}
+		_, err := d.Editor().Change(ctx, templates.Templates, func(context.Context) (resource.Change, error) { return resource.Change{Remove: "own"}, nil })
+		return err
+	})
 	d.Must(err)
 	d.use("own", "copied", templates.Drop, nil)
 	d.stores(monitoring.Monitors, "own-port-copied", "")

@@ -284,3 +284,19 @@ func TestRemovedNodeThatARuleBringsBack(t *testing.T) {
 		o.warned(warnings, want)
 	}
 }
+
+func TestOlderExportUndoesNoUpgrade(t *testing.T) {
+	const disk = `{"name":"linux-disk","on":"linux-host","disk":{},%s"thresholds":{"used_percent":{"warning":80,"critical":90,"recover":78},
+		"inodes_percent":{"warning":80,"critical":90,"recover":78}}}`
+	const origin = `"from":{"template":"linux-host","member":"linux-disk","version":"1"},`
+	for _, fields := range []string{"", origin, origin + `"every":"7m",`} {
+		d := declared{owners: newOwners(t)}
+		d.AddNodes("n")
+		d.use("linux-host", "n", "", nil)
+		d.applyTwice(d.connect(), map[string][]byte{"monitors.yaml": fmt.Appendf(nil, disk, fields)}, false)
+		d.stores(monitoring.Monitors, "linux-disk", `"tmp":true`)
+		if strings.Contains(fields, "every") {
+			d.stores(monitoring.Monitors, "linux-disk", `"every":"7m0s"`)
+		}
+	}
+}

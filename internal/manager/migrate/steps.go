@@ -33,4 +33,6 @@ var Steps = []task.Migration{
 	catalog.SealUnitVariables,
 	catalog.SealNodeVariables,
 	rules.AcceptRelays,
+	catalog.UpgradeChecks,
+	catalog.UpgradePacks,
 }

@@ -78,6 +78,7 @@ func (f *Files) SettleOrigins(stored Site) {
 			m.From = settled
 		}
 	}
+	f.inferShippedVersions()
 	f.addUnknownVersions()
 	stored.Monitors = slices.Concat(f.Monitors, stored.Monitors)
 	AdoptDependencies(stored, f.Dependencies)
@@ -105,7 +106,7 @@ func (f *Files) addUnknownVersions() {
 	for name, versions := range versionsInUse(f.Monitors) {
 		t, stored := Lookup(f.Available, name), Lookup(f.Stored.all, name)
 		for _, version := range versions {
-			if i := shipped()[name].index(version); i >= 0 && f.followed[name] && version != t.Version {
+			if i := shipped()[name].index(version); i >= 0 && (f.followed[name] || t.Shipped) && version != t.Version {
 				t.addVersion(version, &shipped()[name][i].Template)
 				continue
 			}
@@ -304,7 +305,7 @@ func (d *derivation) derive(a *Available) error {
 	}
 	var overridden []string
 	for _, on := range slices.Sorted(maps.Keys(p.installed)) {
-		if d.followed[a.Name] && p.outdatedOn(on) {
+		if p.outdatedOn(on) && d.follows(a, on) {
 			kept, err := d.follow(a, on)
 			if err != nil {
 				return err
@@ -357,7 +358,9 @@ func (d *derivation) follow(a *Available, on futago.FacilityID) (kept []string, 
 		return nil, err
 	}
 	plan.NameClearedUses()
-	unedited.keepVersion(&plan)
+	if !a.Shipped { // every cluster has its versions
+		unedited.keepVersion(&plan)
+	}
 	if unedited.dependency != nil { // it follows below
 		plan.Dependencies = nil
 		plan.Removals = slices.DeleteFunc(plan.Removals, func(path string) bool { return path == dependencyPath(unedited.dependency.Name) })

@@ -14,7 +14,8 @@ import (
 // A write that keeps the target and the type of a template's monitor edits it. Any other write takes
 // its name for a monitor of the site's own, and the template's monitor continues under another name.
 
-// Planned, as an assumed target, says that the client has called [Displace] for the monitors that it writes.
+// Planned, as an assumed target, says that the client has called [Displace] for the monitors that it writes,
+// and itself has the monitors follow the templates that it writes.
 var Planned = resource.Target{Class: "template-plan", Name: "*"}
 
 // Displace makes the written monitors that take the name of a template's monitor the site's own. It

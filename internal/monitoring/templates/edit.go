@@ -92,7 +92,7 @@ func (p *planner) record(node, on futago.FacilityID) error {
 		return err
 	}
 	t := p.definitionOn(on)
-	if err := p.checkSettable(t, p.Values); err != nil {
+	if err := p.checkSettable(t, on, p.Values); err != nil {
 		return err
 	}
 	unset := map[string]string{}

@@ -37,7 +37,9 @@ func (d *derivation) exportedOn(p *planner, on futago.FacilityID) exported {
 		names[member] = m.Name
 		own := p.Versions[m.From.Version]
 		known := own != nil && own.has(member) && !d.guessed[EarlierName(p.Name, m.From.Version)]
-		if !known || len(p.editsOf(m, p.valuesOn(own.withNamesOf(&p.Template), on))) > 0 {
+		// The edits of a shipped monitor survive the merge, as they do in an upgrade.
+		follows := known && (p.Shipped || len(p.editsOf(m, p.valuesOn(own.withNamesOf(&p.Template), on))) == 0)
+		if !follows {
 			e.whole = false
 			continue
 		}

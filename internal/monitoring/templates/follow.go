@@ -18,17 +18,6 @@ func (t *Template) member(name string) int {
 	return slices.IndexFunc(t.Monitors, func(m Member) bool { return m.Name == name })
 }
 
-// Outdated returns the names of the monitors that come from another definition.
-func (a *Available) Outdated(s Site) (names []string) {
-	for i := range s.Monitors {
-		m := &s.Monitors[i]
-		if m.From.Owner() == a.Name && a.baseOf(m) != &a.Template {
-			names = append(names, m.Name)
-		}
-	}
-	return names
-}
-
 // Targets returns the nodes that use the template by themselves, and the site's scopes that use it.
 func (a *Available) Targets(s Site) []futago.FacilityID {
 	found := nodeSet{}
@@ -226,8 +215,11 @@ func (p *planner) rewrite(i int, m *monitoring.Monitor, values map[string]string
 
 // keepEdits gives m what the site has added to the stored monitor, and reports the differences.
 func (p *planner) keepEdits(base, stored, m *monitoring.Monitor) error {
-	var e edits
+	e := edits{win: p.Shipped || p.upgrades}
 	merged, err := e.mergeMonitors(base, stored, m)
+	if e.win && base != nil && !e.fit(stored, &merged) {
+		merged = *stored
+	}
 	*m = merged
 	if len(e.kept) > 0 {
 		p.warn(inputfact.EditsKept.New(m.Name, human.Few(e.kept), p.Name))

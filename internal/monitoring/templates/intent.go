@@ -68,7 +68,7 @@ func (p *Plan) Outcome() TemplateOutcome {
 	return out
 }
 
-// TemplateUpdate asks that a template's monitors follow its newest version.
+// TemplateUpdate asks that a template's monitors match its definition again.
 type TemplateUpdate struct {
 	Template string `json:"template" maxLength:"64" example:"ping"`
 	Restore  bool   `json:"restore,omitempty" doc:"Also create the template's monitors that were removed."`

@@ -16,14 +16,13 @@ import (
 // A monitor's origin names the version of the template that it was made from. That version is the
 // base of the three-way merge when the monitor follows another one.
 
-// Available is a template that can be applied. A shipped one is in the version that the site has installed.
+// Available is a template that can be applied. A shipped one is in its newest version.
 type Available struct {
 	Template
 	Shipped  bool                 `json:"shipped" doc:"It comes with Futago, and the site has none of this name."`
 	Defaults map[string]string    `json:"defaults" doc:"By parameter."`
 	Version  string               `json:"version,omitempty" doc:"A number for a shipped template, and a hash for one of the site's."`
-	Update   string               `json:"update,omitempty" doc:"The version that an update would give its monitors. It is missing if they have it."`
-	Versions map[string]*Template `json:"versions,omitempty" doc:"Other definitions, by version: those that its monitors come from, and that of update."`
+	Versions map[string]*Template `json:"versions,omitempty" doc:"Other definitions, by version: those that its monitors come from, or have in applied files."`
 	Account  string               `json:"account,omitempty" doc:"The driver of the account that its checks take from the node's credentials. That for redis is optional."`
 	Recorded bool                 `json:"recorded,omitempty" doc:"Always true: monitors record their template in from."`
 
@@ -67,7 +66,7 @@ func (l Library) Available(monitors []monitoring.Monitor) []Available {
 func (l Library) available(histories map[string]history, monitors []monitoring.Monitor) []Available {
 	inUse, byName := versionsInUse(monitors), map[string]Available{}
 	for name, h := range histories {
-		byName[name] = h.installed(inUse[name])
+		byName[name] = h[len(h)-1]
 	}
 	for _, t := range l.Own {
 		byName[t.Name] = available(t, t.hash(), false)
@@ -97,38 +96,16 @@ func versionsInUse(monitors []monitoring.Monitor) map[string][]string {
 	return inUse
 }
 
-// installed returns the oldest version that is in use, or else the newest.
-// What decides no monitor is always that of the newest.
-func (h history) installed(inUse []string) Available {
-	newest := h[len(h)-1]
-	for _, a := range h {
-		if slices.ContainsFunc(inUse, func(v string) bool { return cmp.Or(v, firstVersion) == a.Version }) {
-			a.Discover, a.Grant = newest.Discover, newest.Grant
-			return a
-		}
-	}
-	return newest
-}
-
-// addVersions gives a template the other definitions that its monitors come from, and its update.
+// addVersions gives a template the other definitions that its monitors come from.
 func (l Library) addVersions(a *Available, h history, inUse []string) {
 	for _, version := range inUse {
 		base := l.Earlier[EarlierName(a.Name, version)]
-		if i := h.index(version); i >= 0 {
+		if i := h.index(cmp.Or(version, firstVersion)); i >= 0 && (a.Shipped || version != "") {
 			base = &h[i].Template
 		}
 		if base != nil && version != a.Version {
 			a.addVersion(version, base)
-			a.Update = a.Version
 		}
-	}
-	if !a.Shipped {
-		return
-	}
-	newest := &h[len(h)-1]
-	if newest.Version != a.Version {
-		a.addVersion(newest.Version, &newest.Template)
-		a.Update = newest.Version
 	}
 }
 
@@ -165,15 +142,6 @@ func (a *Available) Becomes(next Available, monitors []monitoring.Monitor) *Avai
 		}
 	}
 	return &next
-}
-
-// Updated returns the template as an update installs it.
-func (a *Available) Updated(monitors []monitoring.Monitor) *Available {
-	if a.Update == "" || a.Update == a.Version {
-		return a
-	}
-	next := available(*a.Versions[a.Update], a.Update, a.Shipped)
-	return a.Becomes(next, monitors)
 }
 
 // EarlierVersions returns the definitions that a site must store for the template's monitors, by [EarlierName].

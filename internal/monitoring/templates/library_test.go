@@ -28,7 +28,7 @@ func TestEveryVersionUpdatesToTheNewest(t *testing.T) {
 			s := newSite(t)
 			s.plan(&old, Request{Names: []string{"osaka"}})
 			installed := Lookup(Library{}.Available(s.Monitors), name)
-			plan, err := installed.Updated(s.Monitors).Follow(s.Site)
+			plan, err := installed.Upgrade(s.Site)
 			after := newest.monitorsIn(plan.monitorsAfter(s.Monitors))["osaka"]
 			if err != nil || len(plan.Warnings) > 0 || len(after) != len(newest.Monitors) {
 				t.Errorf("%s from version %s: %d monitors, %q, %v", name, old.Version, len(after), plan.Warnings, err)
@@ -40,11 +40,11 @@ func TestEveryVersionUpdatesToTheNewest(t *testing.T) {
 	}
 }
 
-func TestNewerShippedVersionWaitsForAnUpdate(t *testing.T) {
+func TestUpgradeKeepsWhatTheSiteHasChanged(t *testing.T) {
 	var h history
 	for i, doc := range []string{
 		`{name: t, parameters: [{name: port, sets: [one.tcp.port]}], monitors: [{name: one, tcp: {port: 1}}]}`,
-		`{name: t, parameters: [{name: port, sets: [one.tcp.port]}], monitors: [{name: one, confirm: 3, tcp: {port: 1}}, {name: two, ping: {}}]}`,
+		`{name: t, parameters: [{name: port, sets: [one.tcp.port]}], monitors: [{name: one, confirm: 3, every: 2m, tcp: {port: 1}}, {name: two, ping: {}}]}`,
 	} {
 		definition, err := yamljson.ReadOne[Template]([]byte(doc))
 		if err != nil {
@@ -61,22 +61,20 @@ func TestNewerShippedVersionWaitsForAnUpdate(t *testing.T) {
 
 	s.plan(&h[0], Request{Names: []string{"a"}, Action: Set, Values: map[string]string{"port": "9"}})
 	s.Monitors[0].Description = "edited"
-	s.plan(installed(recorded), Request{Names: []string{"b", "osaka"}, Action: Set})
-	if a := installed(recorded); a.Version != "1" || a.Update != "2" || len(s.Monitors) != 2 {
-		t.Fatalf("adding nodes gave version %s with %d monitors, and the update %q", a.Version, len(s.Monitors), a.Update)
-	}
+	s.Monitors[0].Confirm = 2
+	s.plan(&h[0], Request{Names: []string{"b", "osaka"}, Action: Set})
 
-	plan, err := installed(recorded).Updated(s.Monitors).Follow(s.Site)
+	plan, err := installed(recorded).Upgrade(s.Site)
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.Monitors = plan.monitorsAfter(s.Monitors)
 	one := s.monitor("one")
-	if one.Confirm != 3 || one.Description != "edited" || one.UseOf("a").Values["tcp.port"] != "9" || s.monitor("two") == nil || s.monitor("two-osaka") == nil {
+	if one.Confirm != 2 || one.Every == 0 || one.Description != "edited" || one.UseOf("a").Values["tcp.port"] != "9" || s.monitor("two") == nil || s.monitor("two-osaka") == nil {
 		t.Errorf("after the update: %+v", s.Monitors)
 	}
-	if a := installed(recorded); a.Version != "2" || a.Update != "" {
-		t.Errorf("after the update, the version is %s, and the update %q", a.Version, a.Update)
+	if again, err := installed(recorded).Upgrade(s.Site); err != nil || len(again.Monitors) > 0 {
+		t.Errorf("a second upgrade writes %+v, %v", again.Monitors, err)
 	}
 }
 

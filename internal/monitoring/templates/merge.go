@@ -16,6 +16,19 @@ type edits struct {
 	kept, replaced []string
 	// replacesAll says that the template did not make the monitor, so it sets every field.
 	replacesAll bool
+	// win says that an edit also stays where the template changes the field. contested has those paths.
+	win       bool
+	contested []string
+}
+
+// fit reports whether the edits that have won suit the rest of the merged monitor. A check that the site has
+// rewritten, such as a query, does not suit the thresholds that the template has for its own.
+func (e *edits) fit(stored, merged *monitoring.Monitor) bool {
+	isOfCheck := func(path string) bool { return strings.HasPrefix(path, stored.Type().Name+".") }
+	if slices.ContainsFunc(e.contested, isOfCheck) {
+		return false
+	}
+	return new(merged.Directed()).Validate() == nil || new(stored.Directed()).Validate() != nil
 }
 
 // mergeMonitors applies the change from base to next to a stored monitor. base is nil for a new member.
@@ -59,6 +72,10 @@ func (e *edits) merge(path string, base, stored, next json.RawMessage) json.RawM
 	case inStored != nil && inNext != nil:
 	case bytes.Equal(base, next) && !e.replacesAll:
 		e.kept = append(e.kept, path)
+		return stored
+	case e.win && !e.replacesAll:
+		e.kept = append(e.kept, path)
+		e.contested = append(e.contested, path)
 		return stored
 	default:
 		e.replaced = append(e.replaced, path)

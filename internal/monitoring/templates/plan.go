@@ -109,6 +109,8 @@ type planner struct {
 	wished bool
 	// restores reports that following also creates the members that were removed.
 	restores bool
+	// upgrades reports that nobody has asked for the change, so the site's edits win.
+	upgrades bool
 	// own reports that the request has values for fields, which the shared scope must not get.
 	own bool
 	// copies reports that a node which joins gets copies of the monitors for these values.

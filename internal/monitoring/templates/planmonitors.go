@@ -68,7 +68,7 @@ func (p *planner) writeMonitors(on futago.FacilityID, values map[string]string) 
 // With exact, they must be what these values make of the template.
 func (p *planner) checkMonitors(on futago.FacilityID, values map[string]string, exact bool) (names []string, _ error) {
 	t := p.definitionOn(on)
-	if err := p.checkSettable(t, values); err != nil {
+	if err := p.checkSettable(t, on, values); err != nil {
 		return nil, err
 	}
 	list, err := t.Render(on, values)
@@ -96,11 +96,11 @@ func (p *planner) checkMonitors(on futago.FacilityID, values map[string]string, 
 }
 
 // checkSettable refuses a value that would have no effect on monitors from the definition t.
-func (p *planner) checkSettable(t *Template, values map[string]string) error {
+func (p *planner) checkSettable(t *Template, on futago.FacilityID, values map[string]string) error {
 	for _, parameter := range t.Parameters {
 		_, given := values[parameter.Name]
 		if given && !parameter.Variable && len(t.fieldsOf(parameter)) == 0 {
-			return inputfact.ParameterNeedsUpdate.Error(futago.CodeConflict, p.Name, parameter.Name)
+			return inputfact.TemplateDiffers.Error(futago.CodeConflict, on, p.Name)
 		}
 	}
 	return nil

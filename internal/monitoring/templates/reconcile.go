@@ -14,6 +14,8 @@ type Goal struct {
 	Follow []futago.FacilityID
 	// Restore also gives them the members that were removed there.
 	Restore bool
+	// Upgrade keeps the site's edits also where the definition changes.
+	Upgrade bool
 	// Nodes has the use that each node is to have. A nil one ends it.
 	Nodes map[futago.FacilityID]*Usage
 	// Command changes a part of some uses, or is nil.
@@ -33,6 +35,7 @@ type Usage struct {
 func Reconcile(s Site, t *Available, goal Goal) (Plan, error) {
 	p := t.planner(s)
 	p.restores = goal.Restore
+	p.upgrades = goal.Upgrade
 	for _, on := range goal.Follow {
 		if err := p.follow(on); err != nil {
 			return Plan{}, fmt.Errorf("template %s on %s: %w", t.Name, on, err)

@@ -16,7 +16,6 @@ type AppliedTemplate struct {
 	On       futago.FacilityID        `json:"on" doc:"The node or scope that the monitors are on."`
 	Monitors []string                 `json:"monitors"`
 	Paused   bool                     `json:"paused,omitempty"`
-	Outdated bool                     `json:"outdated,omitempty" doc:"The template has an update for its monitors."`
 	Values   map[string]string        `json:"values" doc:"The node's own values, by parameter."`
 	Defaults map[string]string        `json:"defaults" doc:"What applies without a value of its own."`
 	HTTP     *monitoring.HTTPSettings `json:"http,omitempty" doc:"The node's own settings, if the template is one HTTP request. Secrets are masked."`
@@ -64,7 +63,6 @@ func (p *planner) applied(n *futago.Node, on futago.FacilityID) AppliedTemplate 
 		a.Paused = a.Paused || m.UseOf(n.ID).Paused
 	}
 	t := p.definitionOn(on)
-	a.Outdated = p.Update != "" && (p.Update != p.Version || t != &p.Template)
 	for _, parameter := range t.AllParameters() {
 		if parameter.Variable {
 			a.Values[parameter.Name] = n.Variables[parameter.Name]

@@ -177,7 +177,7 @@ func (p *Plan) remove(ctx context.Context, _ string) error {
 	if err := p.removeAll(ctx, slices.DeleteFunc(slices.Clone(p.removals), isTemplate)); err != nil {
 		return err
 	}
-	// Templates go after their monitors, which the manager would otherwise report as staying.
+	// Templates go after their monitors.
 	return p.removeAll(ctx, slices.DeleteFunc(slices.Clone(p.removals), func(r removal) bool { return !isTemplate(r) }))
 }
 
@@ -191,7 +191,7 @@ func (p *Plan) removeAll(ctx context.Context, list []removal) error {
 			if r.isPreviewed {
 				ctx = warning.Ignore(ctx)
 			}
-			switch err := p.client.Do(ctx, http.MethodDelete, r.pathOf(r.name), newKey(), nil, nil); futago.CodeOf(err) {
+			switch err := p.client.Do(ctx, http.MethodDelete, r.request(url.Values{}), newKey(), nil, nil); futago.CodeOf(err) {
 			case "", futago.CodeNotFound:
 			case futago.CodeConflict:
 				inUse, refusal = append(inUse, r), err
@@ -203,7 +203,7 @@ func (p *Plan) removeAll(ctx context.Context, list []removal) error {
 			if slices.ContainsFunc(list, func(r removal) bool { return !r.onlyUsedBy(ctx, p.client, list) }) {
 				return refusal
 			}
-			if err := p.client.Do(warning.Ignore(ctx), http.MethodDelete, list[0].pathOf(list[0].name)+"?force=true", newKey(), nil, nil); err != nil {
+			if err := p.client.Do(warning.Ignore(ctx), http.MethodDelete, list[0].request(url.Values{"force": {"true"}}), newKey(), nil, nil); err != nil {
 				return err
 			}
 			inUse = inUse[1:]
@@ -211,4 +211,12 @@ func (p *Plan) removeAll(ctx context.Context, list []removal) error {
 		list = inUse
 	}
 	return nil
+}
+
+// request returns the path and query of a removal. The plan has decided what becomes of a template's monitors.
+func (r removal) request(q url.Values) string {
+	if r.kind == templates.Templates {
+		q.Set("assume", templates.Planned.Class+":"+templates.Planned.Name)
+	}
+	return r.pathOf(r.name) + "?" + q.Encode()
 }

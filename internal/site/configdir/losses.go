@@ -3,6 +3,7 @@ package configdir
 import (
 	"context"
 	"net/http"
+	"net/url"
 	"slices"
 
 	"github.com/futago/futago/internal/monitoring"
@@ -59,7 +60,7 @@ func (p *Plan) previewLosses(ctx context.Context) {
 	for i := range p.removals {
 		r := &p.removals[i]
 		r.isPreviewed = p.preview(ctx, func(ctx context.Context) error {
-			return p.client.Do(ctx, http.MethodDelete, r.pathOf(r.name)+"?dry_run=true&force=true", newKey(), nil, nil)
+			return p.client.Do(ctx, http.MethodDelete, r.request(url.Values{"dry_run": {"true"}, "force": {"true"}}), newKey(), nil, nil)
 		}, isRemoved)
 	}
 	rewritten := map[string]bool{}

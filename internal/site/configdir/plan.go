@@ -24,7 +24,6 @@ import (
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/loss"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
 )
@@ -221,6 +220,9 @@ func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (
 	if err := c.editMonitors(c.wanted, p.templates.revise); err != nil {
 		return err
 	}
+	if err := c.updateRules(c.wanted); err != nil {
+		return err
+	}
 	if c.wanted, err = p.templates.withDerived(c.section, c.wanted); err != nil {
 		return err
 	}
@@ -309,7 +311,7 @@ func (p *Plan) addSection(ctx context.Context, c comparison) error {
 // foreseen returns the assumptions that tell the manager what else the plan does for the objects of a section.
 func (p *Plan) foreseen(s section) []resource.Target {
 	t := &p.templates
-	if s.kind == monitoring.Monitors && len(t.Index.Nodes(futago.ScopeAll)) > 0 {
+	if s.kind == templates.Templates || s.kind == monitoring.Monitors && len(t.Index.Nodes(futago.ScopeAll)) > 0 {
 		return []resource.Target{templates.Planned}
 	}
 	if s.kind == kinds.Groups {
@@ -346,9 +348,6 @@ func (p *Plan) learnSecrets(s section, objects []object) {
 
 // validate returns the objects that would change.
 func (p *Plan) validate(ctx context.Context, s section, b batch) (changed []object, err error) {
-	if s.kind == templates.Templates { // the manager would say that their monitors stay
-		ctx = warning.Ignore(ctx)
-	}
 	err = p.collectLosses(ctx, func(ctx context.Context) (err error) {
 		changed, err = s.send(ctx, p.client, newKey(), b, true)
 		return err

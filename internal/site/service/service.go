@@ -170,7 +170,7 @@ type Monitors interface {
 	WalkSNMP(ctx context.Context, q device.WalkRequest) (device.WalkPage, error)
 	// UseTemplate applies, pauses, resumes or drops a template, in one log entry.
 	UseTemplate(ctx context.Context, a Actor, in templates.TemplateIntent) (templates.TemplateOutcome, error)
-	// UpdateTemplate has a template's monitors follow its newest version, in one log entry.
+	// UpdateTemplate has a template's monitors match its definition again, in one log entry.
 	UpdateTemplate(ctx context.Context, a Actor, in templates.TemplateUpdate) (templates.UpdateOutcome, error)
 	// FoundOn asks a node's agent for its host's services, and DismissOffer hides what is offered for one.
 	FoundOn(ctx context.Context, node futago.FacilityID) (monitoring.Found, error)

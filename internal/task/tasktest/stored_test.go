@@ -73,6 +73,7 @@ func upgradeWhole(t *testing.T, stored replicatest.Stored, version clusterversio
 		if version >= clusterversion.V6 {
 			wantAlertsOfChecksAndRules(s)
 			wantEditedTemplates(s)
+			wantShippedChecks(s)
 			wantPairAndHeldSession(s)
 		}
 		if version == clusterversion.V7 {

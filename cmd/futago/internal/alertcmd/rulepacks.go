@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
@@ -47,56 +46,21 @@ type ruleAddCmd struct {
 	DryRun bool              `help:"Validate and report the effect without changing anything."`
 }
 
-// Run stores the rules that do not exist yet, and gives the others what their pack has gained.
+// Run stores the rules that do not exist yet.
 func (c *ruleAddCmd) Run(e *cli.Env) error {
 	list, err := packs.Rules(c.Packs, c.On)
 	if err != nil {
 		return err
 	}
-	updated := 0
 	return cli.Call(e, func(cl *client.Client, written *[]resource.Object) error {
-		var changes []eventrule.Rule
-		changes, updated, err = packChanges(e, cl, list)
-		if err != nil {
-			return err
-		}
-		path := eventrule.Rules.Path()
-		if updated == 0 {
-			q := url.Values{"keep_existing": {"true"}, "dry_run": {strconv.FormatBool(c.DryRun)}}
-			return cl.Do(e.Ctx, http.MethodPost, path+"?"+q.Encode(), cli.NewKey(), list, written)
-		}
-		*written = []resource.Object{}
-		if len(changes) == 0 {
-			return nil
-		}
-		return cl.Do(e.Ctx, http.MethodPost, path+cli.DryRunQuery(c.DryRun), cli.NewKey(), changes, written)
+		q := url.Values{"keep_existing": {"true"}, "dry_run": {strconv.FormatBool(c.DryRun)}}
+		return cl.Do(e.Ctx, http.MethodPost, eventrule.Rules.Path()+"?"+q.Encode(), cli.NewKey(), list, written)
 	}, func(t *aligned.Writer, written []resource.Object) {
 		effect := "added"
 		if c.DryRun {
 			effect = "that would be added"
 		}
-		text := fmt.Sprintf("Rules %s: %d. Existing and unchanged: %d.", effect, len(written)-updated, len(list)-len(written))
-		if updated > 0 {
-			text += fmt.Sprintf(" Updated: %d.", updated)
-		}
+		text := fmt.Sprintf("Rules %s: %d. Existing and unchanged: %d.", effect, len(written), len(list)-len(written))
 		cli.Row(t, text+e.Did())
 	})
-}
-
-// packChanges returns the rules of packs that the cluster lacks or has in an earlier form, and how many are the latter.
-func packChanges(e *cli.Env, cl *client.Client, list []eventrule.Rule) (changes []eventrule.Rule, updated int, _ error) {
-	var stored []eventrule.Rule
-	if err := cl.Get(e.Ctx, eventrule.Rules.Path(), nil, &stored); err != nil {
-		return nil, 0, err
-	}
-	for i := range list {
-		r := &list[i]
-		k := slices.IndexFunc(stored, func(s eventrule.Rule) bool { return s.Name == r.Name })
-		if k < 0 {
-			changes = append(changes, *r)
-		} else if completed, changed := packs.Completed(&stored[k], r); changed {
-			changes, updated = append(changes, completed), updated+1
-		}
-	}
-	return changes, updated, nil
 }

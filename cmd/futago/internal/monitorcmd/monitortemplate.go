@@ -23,7 +23,7 @@ type TemplatesCmd struct {
 	List   templateListCmd                       `cmd:"" default:"1" help:"List the site's and the shipped templates."`
 	Show   templateShowCmd                       `cmd:"" help:"Show one template as YAML, with its parameters."`
 	Set    cli.KindSetCmd[templates.Template]    `cmd:"" help:"Create or replace each template in a YAML or JSON file."`
-	Update templateUpdateCmd                     `cmd:"" help:"Bring a template's monitors to its newest version, and show what that changes."`
+	Update templateUpdateCmd                     `cmd:"" help:"With --restore, create a template's removed monitors again."`
 	Remove cli.KindRemoveCmd[templates.Template] `cmd:"" help:"Remove one of the site's templates. Monitors made from it stay."`
 }
 
@@ -36,11 +36,7 @@ func (*templateListCmd) Run(e *cli.Env) error {
 	}, func(t *aligned.Writer, all []templates.Available) {
 		cli.Row(t, "TEMPLATE", "FROM", "DESCRIPTION")
 		for _, a := range all {
-			description := cli.Printable(a.Description)
-			if a.Update != "" {
-				description = strings.TrimSpace(description + " (update available: futago template update " + a.Name + ")")
-			}
-			cli.Row(t, a.Name, map[bool]string{true: "shipped", false: "site"}[a.Shipped], description)
+			cli.Row(t, a.Name, map[bool]string{true: "shipped", false: "site"}[a.Shipped], cli.Printable(a.Description))
 		}
 	})
 }

@@ -16,7 +16,7 @@ import (
 type templateUpdateCmd struct {
 	Name    string `arg:"" help:"Name of the template."`
 	Force   bool   `help:"Remove a monitor that the template no longer has, even if a route or another object names it."`
-	Restore bool   `help:"Also create the template's monitors that were removed."`
+	Restore bool   `help:"Create the template's monitors that were removed."`
 	cli.DryRunFlag
 }
 
@@ -32,7 +32,7 @@ func (c *templateUpdateCmd) Run(e *cli.Env) error {
 			cli.Row(t, fmt.Sprintf("The monitors of template %s are up to date%s.", c.Name, e.Did()))
 			return
 		}
-		cli.Row(t, fmt.Sprintf("Template %s %s to version %s%s.", c.Name, c.Outcome("updated"), cli.Printable(done.Version), e.Did()))
+		cli.Row(t, fmt.Sprintf("The monitors of template %s %s%s.", c.Name, c.Outcome("updated"), e.Did()))
 		for _, path := range done.Added {
 			cli.Row(t, "  "+cli.Printable(path)+": added")
 		}

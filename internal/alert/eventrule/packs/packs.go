@@ -3,10 +3,8 @@ package packs
 
 import (
 	_ "embed"
-	"reflect"
 	"slices"
 
-	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/yamljson"
@@ -26,8 +24,10 @@ type Pack struct {
 }
 
 // All returns the shipped packs.
-func All() []Pack {
-	all, err := yamljson.Read[Pack](file)
+func All() []Pack { return read(file) }
+
+func read(text []byte) []Pack {
+	all, err := yamljson.Read[Pack](text)
 	if err != nil {
 		panic(err) // a test reads the file
 	}
@@ -37,23 +37,6 @@ func All() []Pack {
 		}
 	}
 	return all
-}
-
-// Completed returns a stored rule with what its pack has gained since, and whether that is anything.
-// It leaves a rule alone whose events or key the site has changed.
-func Completed(stored, shipped *eventrule.Rule) (_ eventrule.Rule, changed bool) {
-	r := *stored
-	isUnchanged := reflect.DeepEqual(r.Event, shipped.Event) && reflect.DeepEqual(r.Clear, shipped.Clear) && r.Key == shipped.Key
-	if !isUnchanged || r.Priority == alert.Info {
-		return r, false
-	}
-	if r.Condition == "" {
-		r.Condition, r.Part = shipped.Condition, shipped.Part
-	}
-	if r.Recovery == "" && r.Message == shipped.Message {
-		r.Recovery = shipped.Recovery
-	}
-	return r, r.Condition != stored.Condition || r.Recovery != stored.Recovery
 }
 
 // Rules returns the rules of the named packs. For a node or scope, their names end in its ID,

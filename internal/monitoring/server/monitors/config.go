@@ -38,6 +38,7 @@ type config struct {
 	stored    []futago.Calendar
 	instances []*instance // sorted by target
 	plans     map[futago.FacilityID]nodePlan
+	upgrades  upgrades
 	omitted   int // instances over the limit
 	// alerting has the pairs with open alerts. Only the config before a leader's first has it.
 	alerting map[target]bool
@@ -71,6 +72,8 @@ type definition struct {
 	slow     atomic.Bool // its last PromQL query was slow
 	// ofNodes replace it on the nodes that have values of their own.
 	ofNodes map[futago.FacilityID]*definition
+	// withoutParts replaces it until the upgrade of checks, if it leaves optional parts open.
+	withoutParts *definition
 }
 
 var agentConnection = &definition{Policy: monitoring.NewPolicy(&monitoring.Monitor{
@@ -111,6 +114,7 @@ type views struct {
 	credentials  *task.View[[]*monitoring.Credential]
 	templates    *task.View[[]templates.Template]
 	dependencies *task.View[[]alert.Dependency]
+	upgrades     *task.View[upgrades]
 	all          task.Sources // these and the nodes
 	keys         resource.Keys
 }
@@ -125,21 +129,32 @@ func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
 		}
 		return list[i]
 	}
-	monitors = task.WatchObjects(safemode.Monitors, func(doc record.Doc) (*definition, error) {
+	define := func(doc record.Doc, withParts bool) (*definition, error) {
 		var m monitoring.Monitor
 		if err := json.Unmarshal(doc.Value, &m); err != nil {
 			return nil, err
 		}
+		if !withParts {
+			m.Check = m.WithOptionalParts(false)
+		}
 		revision, ofUses := sharedRevision(m), useRevisions(&m)
 		d := &definition{Policy: monitoring.NewPolicy(&m), revision: revision, err: resource.Open(&m, keys), object: safemode.Of(safemode.Monitors, doc)}
 		return d.withUses(ofUses, previous(&m)), nil
+	}
+	monitors = task.WatchObjects(safemode.Monitors, func(doc record.Doc) (*definition, error) {
+		d, err := define(doc, true)
+		if err == nil && d.LeavesPartsOpen() {
+			d.withoutParts, err = define(doc, false)
+		}
+		return d, err
 	}, suspended)
+	upgraded := watchUpgrades()
 	calendars, devices := task.WatchCalendars(), watchDeviceData(names)
 	credentials := task.WatchAll(record.Class[*monitoring.Credential](monitoring.Credentials.Class))
 	own := task.WatchAll(templates.Templates.Records())
 	dependencies := task.WatchAll(alert.Dependencies.Records())
-	all := task.From(monitors, calendars, devices, credentials, own, dependencies, task.Nodes)
-	return views{monitors, calendars, devices, credentials, own, dependencies, all, keys}
+	all := task.From(monitors, calendars, devices, credentials, own, dependencies, upgraded, task.Nodes)
+	return views{monitors, calendars, devices, credentials, own, dependencies, upgraded, all, keys}
 }
 
 // outdated reports whether anything that c was made from has changed.
@@ -173,9 +188,12 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	credentials, errCredentials := v.credentials.Get(ctx, replica)
 	own, errTemplates := v.templates.Get(ctx, replica)
 	dependencies, errDependencies := v.dependencies.Get(ctx, replica)
-	if err := errors.Join(err, errCalendars, errCredentials, errTemplates, errDependencies); err != nil {
+	upgraded, errUpgrades := v.upgrades.Get(ctx, replica) // after the monitors, so that none is newer than its mark
+	if err := errors.Join(err, errCalendars, errCredentials, errTemplates, errDependencies, errUpgrades); err != nil {
 		return nil, err
 	}
+	c.upgrades = upgraded
+	list = upgraded.applied(list)
 	c.nodes, c.stored, c.calendars = nodes, calendars.Stored, calendars.Compiled
 	c.templates = own
 	for _, d := range list {
@@ -228,6 +246,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 	}
 	for _, in := range added {
 		in.inherited = first
+		in.noteUpgrade(c.upgrades, old.find(in.target), e.env.Now())
 		if first && in.assignment != nil { // its last result went to another leader
 			in.demand = &demand{since: time.Now()}
 		}

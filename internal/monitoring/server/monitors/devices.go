@@ -29,7 +29,7 @@ func watchProfiles(names *task.View[*mib.Table]) *task.View[*device.Set] {
 }
 
 func (e *Engine) deviceChecker(table string, in *instance) monitoring.Checker {
-	reader := &device.Reader{Table: table, AllStates: in.policy.SNMP.AllStates, Missing: func() bool {
+	reader := &device.Reader{Table: table, AllStates: monitoring.IsOn(in.policy.WithOptionalParts(true).SNMP.AllStates), Missing: func() bool {
 		e.mu.Lock()
 		defer e.mu.Unlock()
 		id := e.identities[in.node]

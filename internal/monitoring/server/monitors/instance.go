@@ -64,6 +64,9 @@ type instance struct {
 	// explainers are those of the latest result's items, by key.
 	explainers map[string][]alert.Explainer
 	eventPolls eventPolls
+	// isUpgraded says that an upgrade had added or changed its monitor when it started.
+	isUpgraded bool
+	firstRun   *firstRun
 	// isHurried says that another alert's message waits for this instance; see [config.hurry].
 	isHurried bool
 	// failedWithSession says that the latest check has failed although it could sign in.

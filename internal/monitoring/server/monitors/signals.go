@@ -85,8 +85,10 @@ func (e *Engine) judge(in *instance, at time.Time, r monitoring.Result, checked 
 	in.state.At = at
 	changes := in.state.Observe(e.policyFor(in, r), r)
 	targetOf := in.targetsOf(r, changes)
+	isFirst := in.firstRun.take(at, r)
 	for _, v := range changes {
 		s := in.signal(v, alert.Current)
+		s.Finding = in.firstRun.found(&v, isFirst)
 		if v.Claims {
 			s.Kind = alert.Claim
 		}
@@ -97,6 +99,9 @@ func (e *Engine) judge(in *instance, at time.Time, r monitoring.Result, checked 
 	if len(ends) > 0 {
 		e.signals = append(e.signals, ends...)
 		e.notify()
+	}
+	if in.firstRun.isOver(&in.state) {
+		in.firstRun = nil
 	}
 	if showsAll && in.state.Settled() {
 		in.settled = at
@@ -344,6 +349,8 @@ func (e *Engine) restore(ctx context.Context, r record.Reader, c *config) error 
 		if in == nil || !in.state.Adopt(in.policy, a) {
 			why := c.whyRetired(t)
 			e.signals = append(e.signals, alert.Signal{Subject: a.SignalledAs(), Priority: alert.Removed, Message: why, Fact: fact.Sentence(why)})
+		} else if a.NoData && a.IsFinding() { // the check has yet to run, for example on an old agent
+			in.firstRun = newFirstRun(time.Time{})
 		}
 	}))
 }
