@@ -32,7 +32,7 @@ var heavyRoutes = map[int64][]string{
 		"list-alerts", "list-audit", "get-timeline", "/timeline",
 		"plan-jobs", "plan-triggers", "/jobs/{id}", "/schedule", "/schedule/preview", previewPath,
 		monitorapi.QueryRoute, "top-series", "delete-series", "/nodes/{id}/graphs", "/explore/top",
-		"diary",
+		"diary", "get-runs-outcome",
 	},
 	siteWork: {
 		"am-list-alerts", "am-list-groups", "/alerts", "get-repository", "put-repository", "replay", "diag",
@@ -44,7 +44,7 @@ var heavyRoutes = map[int64][]string{
 // essentialRoutes show a cluster's state, sign a user in, or repair the cluster.
 var essentialRoutes = []string{
 	"status", "whoami", "create-login", "/cluster",
-	"switch", "get-switch", "get-maintenance", "put-maintenance", "end-maintenance", "put-third-vote", "create-join-token",
+	"switch", "get-switch", "get-switch-outcome", "get-maintenance-outcome", "get-group-outcome", "get-maintenance", "put-maintenance", "end-maintenance", "put-third-vote", "create-join-token",
 	"confirm-clock", "get-fence", "confirm-fence", "end-safe-mode", "purge-events", "operate-group",
 }
 

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -29,12 +30,23 @@ func (a *API) agentOperations(api huma.API) {
 	read(a, api, huma.Operation{
 		OperationID: "list-agents", Path: agentsPath, Tags: tags, Summary: "Agents",
 		Description: "All enrolled agents, with their nodes and problems. The leader tracks their connections; a standby asks the leader.",
-	}, rest.Reads("agents"), func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.AgentStatus], error) {
+	}, rest.Reads("agents"), func(ctx context.Context, in *struct {
+		Consistent
+		On futago.FacilityID `query:"on" maxLength:"64" doc:"Only the agents that serve this node, or a node of this scope."`
+	},
+	) (*body[[]futago.AgentStatus], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
 		list, err := a.services(ctx).Agents.Agents(ctx)
-		return &body[[]futago.AgentStatus]{list}, err
+		if err != nil || in.On == "" {
+			return &body[[]futago.AgentStatus]{list}, err
+		}
+		nodes, err := a.nodesOn(ctx, in.On)
+		list = slices.DeleteFunc(slices.Clone(list), func(agent futago.AgentStatus) bool {
+			return !slices.ContainsFunc(agent.Serves, func(n futago.FacilityID) bool { return isAmong(nodes, n) })
+		})
+		return &body[[]futago.AgentStatus]{orEmpty(list)}, err
 	})
 	change(a, api, huma.Operation{
 		OperationID: "delete-agent", Method: http.MethodDelete, Path: agentsPath + "/{id}", Tags: tags, Summary: "Remove an agent",

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -48,6 +49,10 @@ type API struct {
 	gate    queue.Gate  // of agents
 	turns   queue.Turns // of changes of runs
 
+	keys     keyTurns
+	waiters  atomic.Int32
+	floating *Floating
+
 	budget *budget.Budget
 	roles  roleCache
 	visits visitCounts
@@ -66,6 +71,7 @@ func New(o Options) (*API, error) {
 		streams: slots.New(maxStreams), files: make(chan struct{}, maxFiles), closing: make(chan struct{}), held: park.New(), turns: make(queue.Turns, queue.MaxTurns),
 		budget: budget.New(cmp.Or(o.Memory, memlimit.Capacity())),
 	}
+	a.floating = newFloating(o.Floating)
 	a.spec = sync.OnceValues(func() (document, error) { return describe(a) })
 	return a, nil
 }
@@ -79,6 +85,9 @@ func (a *API) Close() error {
 
 // Held holds the polls of agents. The server of [API.Handler] must serve it too.
 func (a *API) Held() *park.Lot { return a.held }
+
+// Floating needs the hooks of the server of [API.Handler].
+func (a *API) Floating() *Floating { return a.floating }
 
 // Handler serves the API and the console to everybody, with authentication.
 func (a *API) Handler() http.Handler {
@@ -135,7 +144,7 @@ func (a *API) handler() http.Handler {
 	monitorapi.MountCalls(r, server{a}, a.o.Services.Monitors)
 	a.deviceRoutes(r)
 	r.Group(func(r chi.Router) {
-		r.Use(a.audit, a.admitCaller, a.metered)
+		r.Use(a.awaiting, a.audit, a.admitCaller, a.metered)
 		r.With(a.viewer).Method(http.MethodGet, "/metrics", promhttp.HandlerFor(
 			prometheus.Gatherers{a.o.Gatherer, a.metrics.registry},
 			promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, MaxRequestsInFlight: 4, Timeout: requestTimeout}))
@@ -178,6 +187,7 @@ func (a *API) operations(api huma.API) {
 	a.triggerOperations(api)
 	a.groupOperations(api)
 	a.agentOperations(api)
+	a.outcomeOperations(api)
 	registerSubjects(routerOf(a, api))
 	monitorapi.RegisterCallURL(routerOf(a, api), a.managerOrigins)
 	allowViaLeader(api.OpenAPI().Components.Schemas)

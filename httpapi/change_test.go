@@ -38,7 +38,7 @@ func TestIdempotency(t *testing.T) {
 	if a := s.do(t, request{path: "/api/v1/whoami", token: tok.Token}); a.status != 200 {
 		t.Errorf("the token of the repetition is not valid: %s", a.body)
 	}
-	// The same key under another request, or from another caller, is another
+	// Until the cluster records claims, the same key under another request is another
 	// change: nothing may silently not happen.
 	other := decode[httpapi.CreatedToken](t, post(aKey, `{"name":"cd","role":"viewer"}`))
 	if other.Token == tok.Token || len(s.fake.tokens)-before != 2 {
@@ -58,7 +58,7 @@ func TestIdempotency(t *testing.T) {
 	if len(ids) != 4 || ids[command.ID{}] {
 		t.Errorf("proposals %v", ids)
 	}
-	for _, bad := range []string{"1", aKey + "00", strings.Repeat("x", 32), "00112233"} {
+	for _, bad := range []string{strings.Repeat("x", 256), "a\tb"} {
 		p := wantProblem(t, post(bad, `{"name":"x","role":"viewer"}`), 422, futago.CodeInvalid)
 		if !strings.Contains(p.Detail, "Idempotency-Key") {
 			t.Errorf("%q: %s", bad, p.Detail)

@@ -134,7 +134,7 @@ func (a *API) formActor(r *http.Request, c caller, key string) (service.Actor, e
 	for _, s := range []string{"form", c.name, r.URL.Path, r.PostForm.Encode()} {
 		writeFramed(mac, s)
 	}
-	actor := service.Actor{Name: c.name, Local: c.local, Admin: c.role == futago.RoleAdmin}
+	actor := service.Actor{Name: c.name, Local: c.local, Admin: c.role == futago.RoleAdmin, Floating: floatingConn(r.Context()) != nil}
 	draftOf(r.Context()).Detail = formDetail(r.PostForm)
 	copy(actor.Proposal[:], mac.Sum(nil))
 	return actor, nil

@@ -120,9 +120,15 @@ func complete(doc *huma.OpenAPI) {
 				errorsOf(op, http.StatusBadRequest, http.StatusRequestTimeout, http.StatusRequestEntityTooLarge, http.StatusUnsupportedMediaType)
 			}
 		}
+		for _, op := range []*huma.Operation{item.Get, item.Post, item.Put} {
+			if op != nil && isAwaitable(op) {
+				describeWait(doc, op)
+			}
+		}
 		if item.Get == nil {
 			continue
 		}
+		describeOn(item.Get)
 		errorsOf(item.Get, http.StatusMisdirectedRequest) // a strong read on the standby
 		if singleObject(path) {
 			header(item.Get, "ETag", "The revision, for If-Match.")
@@ -133,7 +139,7 @@ func complete(doc *huma.OpenAPI) {
 		if singleObject(path) && item.Patch != nil {
 			header(item.Patch, "ETag", "The revision, for If-Match.")
 		}
-		if pagedBy[item.Get.OperationID] != "" {
+		if pagedBy[item.Get.OperationID] != "" || cursorOf[item.Get.OperationID] != "" {
 			header(item.Get, "Link", "The next page (rel=next), if there is one.")
 		}
 	}

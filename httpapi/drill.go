@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/operation"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -30,6 +31,9 @@ func (a *API) drillOperation(api huma.API) {
 			"The history names who ordered it. It is refused with 409 when the redundancy is not FULL, during a maintenance, and within 10 s of the last switch.",
 	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who service.Actor, in *input) (*body[futago.Drill], error) {
 		d, err := a.o.Services.Cluster.Drill(ctx, who, in.Body.Kind, in.Body.Force)
+		if err == nil {
+			reportOutcome(ctx, operation.Switchover(d.Term, d.Leader.Peer()))
+		}
 		return &body[futago.Drill]{d}, err
 	})
 }

@@ -347,9 +347,11 @@ func (f *fake) IssueJoinToken(_ context.Context, m futago.MemberID, ttl time.Dur
 	return fmt.Sprintf("join-%s-%s", m, ttl), nil
 }
 
-func (f *fake) SwitchLeader(ctx context.Context, a service.Actor) error {
-	return f.propose(ctx, a, func() error {
-		f.leader = f.leader.Peer()
+func (f *fake) SwitchLeader(ctx context.Context, a service.Actor, to futago.MemberID) (futago.Progress, error) {
+	return futago.Progress{Outcome: futago.OutcomeSucceeded}, f.propose(ctx, a, func() error {
+		if to != f.leader {
+			f.leader = f.leader.Peer()
+		}
 		return nil
 	})
 }

@@ -100,6 +100,9 @@ func (a *API) forwardForm(w http.ResponseWriter, r *http.Request, c caller) (ans
 	}
 	standby := a.leads(c)
 	if standby == nil {
+		if r.URL.Path == "/cluster" || r.URL.Path == "/groups/"+futago.ManagersGroup { // these forms can move the leadership
+			a.floating.hold(w, r)
+		}
 		return false, nil
 	}
 	if err = b.ForwardChange(r.Context(), w, r, false); futago.CodeOf(err) == futago.CodeIncompatible {

@@ -26,7 +26,7 @@ func (a *API) groupOperations(api huma.API) {
 	tags := []string{"groups"}
 	change(a, api, huma.Operation{
 		OperationID: "operate-group", Method: http.MethodPost, Path: groupsPath + "/{name}/operations", Tags: tags, Summary: "Start, stop or move a group, or clear its failures",
-		Description: "The operation is asynchronous: the group's state shows its progress. 409 means that there is nothing to do. " +
+		Description: "A start, stop or move continues after the reply, unless the request waits for its outcome. 409 means that there is nothing to do. " +
 			"The managers' built-in group can only be moved; that transfers leadership, and needs the role " + string(futago.GroupOperator(futago.ManagersGroup)) + ".",
 	}, rest.Operates("groups"), func(ctx context.Context, who service.Actor, in *struct {
 		GroupName
@@ -36,7 +36,11 @@ func (a *API) groupOperations(api huma.API) {
 		if err := allows(callerOf(ctx), rest.GroupOperator(in.Name, in.Body)); err != nil {
 			return nil, err
 		}
-		return nil, a.services(ctx).Groups.OperateGroup(ctx, who, in.Name, in.Body)
+		p, err := a.services(ctx).Groups.OperateGroup(ctx, who, in.Name, in.Body)
+		if err == nil {
+			reportOutcome(ctx, p)
+		}
+		return nil, err
 	})
 	read(a, api, huma.Operation{
 		OperationID: "list-group-hosts", Path: groupHostsPath, Tags: tags, Summary: "The hosts that may run groups", Description: "Both managers' hosts and the nodes of pairs, with whether they are barred.",

@@ -53,11 +53,11 @@ func (f *fake) DeleteGroup(ctx context.Context, a service.Actor, name string) er
 	return f.propose(ctx, a, func() error { f.groups.list = nil; return nil })
 }
 
-func (f *fake) OperateGroup(ctx context.Context, a service.Actor, name string, w futago.GroupWord) error {
+func (f *fake) OperateGroup(ctx context.Context, a service.Actor, name string, w futago.GroupWord) (futago.Progress, error) {
 	if _, err := f.Group(ctx, name); err != nil {
-		return err
+		return futago.Progress{}, err
 	}
-	return f.propose(ctx, a, func() error {
+	return futago.Progress{Outcome: futago.OutcomeSucceeded}, f.propose(ctx, a, func() error {
 		f.groups.words = append(f.groups.words, strings.Join([]string{a.Name, string(w.Verb), name, string(w.Host)}, " "))
 		return nil
 	})

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/operation"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -32,9 +33,9 @@ func (a *API) maintenanceOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "put-maintenance", Method: http.MethodPut, Path: path, Tags: tags, Summary: "Start or change a manager's maintenance",
 		Description: "That manager transfers leadership and leads only if the other one cannot; its absence is expected. " +
-			"The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. " +
+			"The response is sent once the other manager leads, or after 5 s, and at a floating address at once. The status shows the current maintenance. " +
 			"It is refused while the other manager is in maintenance. For a node of a pair, it moves the failover groups, and withholds the node's own alerts. " +
-			"The response does not wait for the groups: repeat a GET of this path until evacuation.empty is true.",
+			"With wait, the response comes once the leadership and the groups have left the host.",
 	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who service.Actor, in *putInput) (*body[groupdef.MaintenanceStatus], error) {
 		warn := a.noteInterruptions(ctx, futago.MemberID(in.Member))
 		m, err := a.o.Services.Cluster.PutMaintenance(ctx, who, futago.Maintenance{
@@ -45,10 +46,14 @@ func (a *API) maintenanceOperations(api huma.API) {
 			return nil, err
 		}
 		st, err := a.o.Services.Cluster.Status(ctx)
-		if err != nil { // the maintenance has begun all the same
-			return &body[groupdef.MaintenanceStatus]{withUnknownGroups(m, err)}, nil
+		var status groupdef.MaintenanceStatus
+		if err == nil {
+			status = a.withEvacuation(ctx, m, &st)
+		} else { // the maintenance has begun all the same
+			status = withUnknownGroups(m, err)
 		}
-		return &body[groupdef.MaintenanceStatus]{a.withEvacuation(ctx, m, &st)}, nil
+		reportOutcome(ctx, status.Progress)
+		return &body[groupdef.MaintenanceStatus]{status}, nil
 	})
 	read(a, api, huma.Operation{
 		OperationID: "get-maintenance", Path: path, Tags: tags, Summary: "A host's maintenance, and whether its failover groups have left",
@@ -62,6 +67,9 @@ func (a *API) maintenanceOperations(api huma.API) {
 			return nil, err
 		}
 		status, err := a.maintenanceOf(ctx, futago.MemberID(in.Member))
+		if err == nil {
+			reportOutcome(ctx, status.Progress)
+		}
 		return &body[groupdef.MaintenanceStatus]{status}, err
 	})
 	change(a, api, huma.Operation{
@@ -97,9 +105,11 @@ func (a *API) withEvacuation(ctx context.Context, m futago.Maintenance, st *futa
 		return withUnknownGroups(m, err)
 	}
 	evacuation := groupdef.Evacuate(m.Member, groupdef.IsOnlyManager(st, m.Member), list)
-	return groupdef.MaintenanceStatus{Maintenance: m, Evacuation: &evacuation}
+	outcome := operation.Judged(operation.Maintenance(m.Member), groupdef.JudgeMaintenance(m.Member, &evacuation, st))
+	return groupdef.MaintenanceStatus{Maintenance: m, Evacuation: &evacuation, Progress: outcome}
 }
 
 func withUnknownGroups(m futago.Maintenance, cause error) groupdef.MaintenanceStatus {
-	return groupdef.MaintenanceStatus{Maintenance: m, Evacuation: &groupdef.Evacuation{Groups: []groupdef.EvacuatedGroup{}, Unknown: cause.Error()}}
+	unknown := &groupdef.Evacuation{Groups: []groupdef.EvacuatedGroup{}, Unknown: cause.Error()}
+	return groupdef.MaintenanceStatus{Maintenance: m, Evacuation: unknown, Progress: operation.Maintenance(m.Member)}
 }

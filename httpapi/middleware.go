@@ -21,6 +21,9 @@ func (a *API) observe(next http.Handler) http.Handler {
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writeTimeout))
 		start, ctx := time.Now(), r.Context()
 		defer func() {
+			if ctx.Value(checkKey{}) != nil {
+				return
+			}
 			route := chi.RouteContext(ctx).RoutePattern()
 			a.metrics.request(r.Method, route, ww.Status(), time.Since(start))
 			a.log.DebugContext(ctx, "request", "method", r.Method, "path", monitorapi.LoggedPath(r.URL.Path), "status", ww.Status(),

@@ -130,7 +130,7 @@ func open(doc *huma.OpenAPI) {
 // load scripts from other hosts) and its links in each answer.
 func humaConfig() huma.Config {
 	cfg := huma.DefaultConfig("Futago", "1")
-	cfg.Info.Description = "Two managers that lose no trap. A standby serves reads and forwards changes to the leader; with Futago-Forward: false it returns 421 and the leader's address. Go clients must send Futago-Forward: true. " +
+	cfg.Info.Description = "Two managers that lose no trap. A standby serves reads and forwards changes to the leader; with Futago-Forward: false it returns 421 and the leader's address. " +
 		"Repeat a change whose outcome is unknown (504) with the same Idempotency-Key. Errors are problem documents (RFC 9457)."
 	cfg.Info.License = nil
 	cfg.OpenAPIPath, cfg.DocsPath, cfg.SchemasPath = "", "", ""
@@ -213,11 +213,11 @@ func (a *API) wrap(op *huma.Operation, route rest.Route, f handler) handler {
 		}
 		next(huma.WithValue(ctx, exchangeKey{}, ctx))
 	}
-	f = withPaging(op, route.Output, withETag(a, op, withRequest(a, op, withAudit(a, op, f))))
+	f = withPaging(op, route.Output, withNextPage(op, withETag(a, op, withRequest(a, op, withAudit(a, op, f)))))
 	if reportsEffect(op) {
 		op.Middlewares = append(op.Middlewares, reportEffect)
 	}
-	op.Middlewares = slices.Concat(huma.Middlewares{allow, a.admitOperation(op.OperationID, route.Schemas)}, op.Middlewares, huma.Middlewares{a.limitMistakes(route.Schemas)})
+	op.Middlewares = slices.Concat(huma.Middlewares{allow, a.useWholeRequest, a.admitOperation(op.OperationID, route.Schemas)}, op.Middlewares, huma.Middlewares{a.limitMistakes(route.Schemas)})
 	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
 		ctx, cancel := bounded(ctx, op.Path)
 		defer cancel()

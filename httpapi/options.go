@@ -3,6 +3,7 @@ package httpapi
 import (
 	"log/slog"
 	"net/http"
+	"net/netip"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -10,7 +11,7 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-// Options are what New needs. All fields are needed but Join, Now and Memory.
+// Options are what New needs. All fields are needed but Join, Now, Memory and Floating.
 type Options struct {
 	Services service.Services
 	// Gatherer gives the manager's own metrics to /metrics.
@@ -28,4 +29,6 @@ type Options struct {
 	Now func() time.Time
 	// Memory is the manager's, in bytes; that of this process when 0.
 	Memory int64
+	// Floating are the addresses that move with the leadership.
+	Floating []netip.Prefix
 }

@@ -27,7 +27,7 @@ func (a *API) outputOperation(api huma.API) {
 		}},
 	}
 	errorsOf(&op, http.StatusNotFound)
-	read(a, api, op, rest.Reads("runs"), func(ctx context.Context, in *struct {
+	read(a, api, op, rest.ReadsRun, func(ctx context.Context, in *struct {
 		Name   string `path:"name" maxLength:"200"`
 		Stdout uint64 `query:"stdout" doc:"Number of bytes of standard output already received."`
 		Stderr uint64 `query:"stderr" doc:"Number of bytes of standard error already received."`

@@ -20,7 +20,7 @@ const maxPageSize = 10_000
 // pagedBy names the unique field of the lists that their handlers return whole.
 var pagedBy = map[string]string{
 	"list-agents": "ID", "list-oidc-sessions": "ID", "list-group-hosts": "Host", "list-replays": "History",
-	"list-guest-status": "Guest", "list-virtual-services": "Name",
+	"list-guest-status": "Guest", "list-virtual-services": "Name", "list-work": "ID", "list-scans": "ID",
 }
 
 type pageQueryKey struct{}

@@ -132,6 +132,13 @@ func (c caller) permit(route string, p rest.Permission) (caller, error) {
 	if p.Level == "" {
 		return c, c.custom.Closed(route)
 	}
+	if p.OrOperates != "" && !c.custom.needing(p).Role.Grants(p.Kind, p.Level) {
+		operating := c.custom.needing(rest.Operates(p.OrOperates).Permission)
+		if operating.Role.Grants(p.OrOperates, access.Operate) {
+			c.custom, c.role = operating, futago.RoleViewer
+			return c, nil
+		}
+	}
 	c.custom = c.custom.needing(p)
 	switch {
 	case p.Kind != "" && !c.custom.Role.Grants(p.Kind, p.Level):

@@ -48,7 +48,7 @@ func (a *API) runLogOperation(api huma.API) {
 		Responses: map[string]*huma.Response{"200": {Description: "The log", Content: map[string]*huma.MediaType{"text/plain": body, formNDJSON: body}}},
 	}
 	errorsOf(&op, http.StatusNotFound, http.StatusConflict)
-	read(a, api, op, rest.Reads("runs"), func(ctx context.Context, in *runLogInput) (*streamOutput, error) {
+	read(a, api, op, rest.ReadsRun, func(ctx context.Context, in *runLogInput) (*streamOutput, error) {
 		v := a.services(ctx)
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err

@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/run/fleet"
+	"github.com/futago/futago/internal/site/operation"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -125,11 +126,15 @@ func (a *API) runOperations(api huma.API) {
 		}
 		defer done()
 		o, err := a.services(ctx).Runs.OrderRuns(ctx, who, b, in.Body.Nodes)
+		if err == nil {
+			reportOutcome(ctx, operation.Runs(b.Name))
+		}
 		return &created{Location: runsPath + "?batch=" + b.Name, Body: OrderedRuns{b.Name, o.Runs, o.Unmanaged}}, err
 	})
 	type listInput struct {
 		Batch  string            `query:"batch" maxLength:"200" doc:"Only runs of this batch."`
 		Node   futago.FacilityID `query:"node"`
+		On     futago.FacilityID `query:"on" maxLength:"64" doc:"A node or scope. Unlike node, it must exist."`
 		State  futago.RunState   `query:"state"`
 		Before uint64            `query:"before" doc:"Cursor: runs with a smaller id."`
 		Limit  int               `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Page size."`
@@ -142,7 +147,7 @@ func (a *API) runOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		p, err := a.services(ctx).Runs.Runs(ctx, futago.RunQuery{Batch: in.Batch, Facility: in.Node, State: in.State, Before: in.Before, Limit: in.Limit})
+		p, err := a.runsOn(ctx, in.On, futago.RunQuery{Batch: in.Batch, Facility: in.Node, State: in.State, Before: in.Before, Limit: in.Limit})
 		empty := err == nil && len(p.Runs) == 0 && p.Next == 0 && in.State == "" && in.Batch == ""
 		rest.WarnOfGap(ctx, server{a}, retention.Runs, service.Search{Empty: empty})
 		p.Runs = orEmpty(p.Runs)
@@ -153,7 +158,7 @@ func (a *API) runOperations(api huma.API) {
 		Description: "The stored tail of each stream is base64-encoded, because it may contain any bytes.",
 	}
 	errorsOf(&op, http.StatusNotFound)
-	read(a, api, op, rest.Reads("runs"), func(ctx context.Context, in *struct {
+	read(a, api, op, rest.ReadsRun, func(ctx context.Context, in *struct {
 		Name string `path:"name" maxLength:"200"`
 		Consistent
 	},
@@ -162,6 +167,9 @@ func (a *API) runOperations(api huma.API) {
 			return nil, err
 		}
 		r, err := a.services(ctx).Runs.Run(ctx, in.Name)
+		if err == nil {
+			r.Progress = reportOutcome(ctx, operation.Judged(operation.Runs(r.Name), operation.OfRun(&r)))
+		}
 		return &body[futago.Run]{r}, err
 	})
 	a.outputOperation(api)
@@ -176,4 +184,24 @@ func (a *API) runOperations(api huma.API) {
 	) (*nothing, error) {
 		return nil, a.services(ctx).Runs.StopRuns(ctx, who, in.Name, in.Body.Force)
 	})
+}
+
+// runsOn returns a page of the runs on a node or scope, or for "" on all nodes.
+func (a *API) runsOn(ctx context.Context, on futago.FacilityID, q futago.RunQuery) (futago.RunPage, error) {
+	runs := a.services(ctx).Runs
+	if on == "" {
+		return runs.Runs(ctx, q)
+	}
+	nodes, err := a.nodesOn(ctx, on)
+	if err != nil {
+		return futago.RunPage{}, err
+	}
+	if len(nodes) == 1 && q.Facility == "" {
+		q.Facility = nodes[0]
+	}
+	list, err := rest.FillPage(&q.Before, func() ([]futago.Run, uint64, error) {
+		page, err := runs.Runs(ctx, q)
+		return page.Runs, page.Next, err
+	}, func(r futago.Run) bool { return isAmong(nodes, r.Facility) })
+	return futago.RunPage{Runs: list, Next: q.Before}, err
 }

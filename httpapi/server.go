@@ -37,6 +37,7 @@ func (s server) Wrap(op *huma.Operation, route rest.Route, f handler) handler {
 		op.Parameters = append(op.Parameters, keyParameter(), forwardParameter())
 		errorsOf(op, http.StatusNotFound, http.StatusConflict, http.StatusMisdirectedRequest, http.StatusGatewayTimeout, http.StatusInsufficientStorage)
 		op.Middlewares = append(huma.Middlewares{s.a.prepare}, op.Middlewares...)
+		f = withTestOutcome(op.OperationID, s.a.withKey(op, route.Output, f))
 	case rest.Local:
 	}
 	if needsFounding(op, route.Mode) {
@@ -75,6 +76,8 @@ func (server) SkipAudit(ctx context.Context) { draftOf(ctx).skip = true }
 func (server) Warn(ctx context.Context, text string) {
 	exchangeOf(ctx).AppendHeader(warning.Header, text)
 }
+
+func (server) Report(ctx context.Context, p futago.Progress) { reportOutcome(ctx, p) }
 
 func (s server) VerifyRead(ctx context.Context) error { return s.a.o.Services.Cluster.VerifyRead(ctx) }
 

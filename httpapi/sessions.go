@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/site/operation"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -61,6 +63,7 @@ func (a *API) sessionOperations(api huma.API) {
 			return nil, err
 		}
 		id := started.Days[0].Session
+		reportOutcome(ctx, operation.Sessions(id))
 		return &created{Location: sessionsPath + "/" + id, Body: StartedSession{id}}, nil
 	})
 	read(a, api, huma.Operation{
@@ -103,6 +106,9 @@ func (a *API) sessionOperations(api huma.API) {
 			return nil, err
 		}
 		s, err := a.services(ctx).Jobs.Session(ctx, in.ID)
+		if err == nil {
+			s.Progress = reportOutcome(ctx, sessionOutcome(ctx, a.services(ctx).Jobs, &s))
+		}
 		return &body[futago.SessionDetail]{s}, err
 	})
 	change(a, api, huma.Operation{
@@ -114,10 +120,13 @@ func (a *API) sessionOperations(api huma.API) {
 	},
 	) (*nothing, error) {
 		o := in.Body
-		_, err := a.services(ctx).Jobs.OperateSession(ctx, who, futago.JobOperation{
+		continuing, err := a.services(ctx).Jobs.OperateSession(ctx, who, futago.JobOperation{
 			Session: in.ID, Job: o.Job, Verb: o.Verb, Value: o.Value, Nodes: o.Nodes, Comment: o.Comment, Fresh: o.Fresh,
 			IfUnknown: o.IfUnknown, IfFailed: o.IfFailed,
 		})
+		if err == nil {
+			reportOutcome(ctx, operation.Sessions(cmp.Or(continuing, in.ID)))
+		}
 		return nil, err
 	})
 }

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 
@@ -32,6 +33,11 @@ type Identity struct {
 	Member futago.MemberID `json:"member" doc:"The manager that answers."`
 }
 
+// SwitchRequest orders a switchover.
+type SwitchRequest struct {
+	To string `json:"to,omitempty" enum:"a,b" doc:"The manager that is to lead. Nothing changes if it already does. The default is the standby."`
+}
+
 func (a *API) statusOperations(api huma.API) {
 	read(a, api, huma.Operation{
 		OperationID: "status", Path: "/api/v1/status", Tags: []string{"status"}, Summary: "Get the cluster's status and redundancy",
@@ -52,11 +58,20 @@ func (a *API) statusOperations(api huma.API) {
 	})
 	change(a, api, huma.Operation{
 		OperationID: "switch", Method: http.MethodPost, Path: "/api/v1/switch", Tags: []string{"cluster"}, Summary: "Transfer leadership",
-		Description: "The other manager becomes the leader. The request is rejected if it has not caught up.",
-	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who service.Actor, _ *struct{}) (*nothing, error) {
-		warn := a.noteInterruptions(ctx, a.o.Services.Cluster.Member())
-		err := a.o.Services.Cluster.SwitchLeader(ctx, who)
-		warn(err)
-		return nil, err
+		Description: "The other manager becomes the leader. The request is rejected if it has not caught up. " +
+			"At a floating address, the reply is 202 and comes before the transfer.",
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who service.Actor, in *struct{ Body *SwitchRequest }) (*nothing, error) {
+		cluster := a.o.Services.Cluster
+		to := futago.MemberID(cmp.Or(in.Body, &SwitchRequest{}).To)
+		warn := a.noteInterruptions(ctx, cluster.Member())
+		p, err := cluster.SwitchLeader(ctx, who, to)
+		if err != nil {
+			return nil, err
+		}
+		if to != cluster.Member() && !who.Repeated {
+			warn(nil)
+		}
+		reportOutcome(ctx, p)
+		return nil, nil
 	})
 }

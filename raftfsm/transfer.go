@@ -30,7 +30,11 @@ func (n *Node) Switch(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, n.timing.BatchTimeout())
 	defer cancel()
 	if err := n.handOver(ctx); err != nil {
-		return futago.Errorf(futago.CodeUnavailable, "manager %s did not take over", n.member.Peer()).
+		code := futago.CodeUnavailable
+		if errors.As(err, new(unconfirmedError)) {
+			code = futago.CodeUnknown
+		}
+		return futago.Errorf(code, "manager %s did not take over", n.member.Peer()).
 			WithAction("see futago status: it must be reachable and caught up").Wrap(err)
 	}
 	return nil
@@ -120,6 +124,12 @@ func (n *Node) transferTo(m futago.MemberID) error {
 	}
 	if err != nil {
 		n.handedOver.CompareAndSwap(term, 0)
+		return unconfirmedError{err}
 	}
-	return err
+	return nil
 }
+
+// unconfirmedError is the failure of a transfer that has begun. The successor may still take over.
+type unconfirmedError struct{ error }
+
+func (e unconfirmedError) Unwrap() error { return e.error }

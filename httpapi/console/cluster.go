@@ -73,13 +73,11 @@ func (c *console) operateCluster(w http.ResponseWriter, r *http.Request, _ Calle
 	ctx, cancel := context.WithTimeout(r.Context(), changeLimit)
 	defer cancel()
 	cluster := c.o.Services.Cluster
-	leader, _ := cluster.Leader()
 	switch member, verb := futago.MemberID(f.Get("host")), f.Get("verb"); {
 	case member != futago.MemberA && member != futago.MemberB:
 		err = errNoAction()
-	case verb == "switch" && member == leader: // a second click must not switch back
 	case verb == "switch":
-		err = cluster.SwitchLeader(ctx, by)
+		_, err = cluster.SwitchLeader(ctx, by, member)
 	case verb == "end-maintenance":
 		err = cluster.EndMaintenance(ctx, by, member)
 	case verb == "maintenance":

@@ -191,7 +191,7 @@ func (c *console) operateGroup(w http.ResponseWriter, r *http.Request, _ Caller)
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), changeLimit)
 	defer cancel()
-	if err := c.o.Services.Groups.OperateGroup(ctx, by, name, word); err != nil {
+	if _, err := c.o.Services.Groups.OperateGroup(ctx, by, name, word); err != nil {
 		return err
 	}
 	http.Redirect(w, r, "/groups", http.StatusSeeOther)

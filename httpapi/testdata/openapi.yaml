@@ -1889,6 +1889,23 @@ components:
         id:
           description: The first session; empty if none was started.
           type: string
+        outcome:
+          description: How far the operation has come.
+          enum:
+            - running
+            - needs-person
+            - succeeded
+            - failed
+          type: string
+        outcome_fact:
+          $ref: "#/components/schemas/Fact"
+          description: The fact of outcome_reason.
+        outcome_reason:
+          description: Why it has failed, or what it waits for.
+          type: string
+        outcome_url:
+          description: The path at which either manager reports the outcome. It takes wait.
+          type: string
       required:
         - id
         - days
@@ -3377,6 +3394,23 @@ components:
             - a
             - b
             - w
+          type: string
+        outcome:
+          description: How far the operation has come.
+          enum:
+            - running
+            - needs-person
+            - succeeded
+            - failed
+          type: string
+        outcome_fact:
+          $ref: "#/components/schemas/Fact"
+          description: The fact of outcome_reason.
+        outcome_reason:
+          description: Why it has failed, or what it waits for.
+          type: string
+        outcome_url:
+          description: The path at which either manager reports the outcome. It takes wait.
           type: string
         promise:
           description: "A duration: 500ms, 30s, 1h30m."
@@ -5459,6 +5493,23 @@ components:
             - a
             - b
             - w
+          type: string
+        outcome:
+          description: How far the operation has come.
+          enum:
+            - running
+            - needs-person
+            - succeeded
+            - failed
+          type: string
+        outcome_fact:
+          $ref: "#/components/schemas/Fact"
+          description: The fact of outcome_reason.
+        outcome_reason:
+          description: Why it has failed, or what it waits for.
+          type: string
+        outcome_url:
+          description: The path at which either manager reports the outcome. It takes wait.
           type: string
         reason:
           type: string
@@ -9987,6 +10038,23 @@ components:
         batch:
           description: Name of the batch. The run on a node is called BATCH:NODE.
           type: string
+        outcome:
+          description: How far the operation has come.
+          enum:
+            - running
+            - needs-person
+            - succeeded
+            - failed
+          type: string
+        outcome_fact:
+          $ref: "#/components/schemas/Fact"
+          description: The fact of outcome_reason.
+        outcome_reason:
+          description: Why it has failed, or what it waits for.
+          type: string
+        outcome_url:
+          description: The path at which either manager reports the outcome. It takes wait.
+          type: string
         runs:
           description: Number of nodes.
           format: int64
@@ -10351,6 +10419,26 @@ components:
           type: string
       required:
         - restarts
+      type: object
+    Progress:
+      properties:
+        outcome:
+          description: How far the operation has come.
+          enum:
+            - running
+            - needs-person
+            - succeeded
+            - failed
+          type: string
+        outcome_fact:
+          $ref: "#/components/schemas/Fact"
+          description: The fact of outcome_reason.
+        outcome_reason:
+          description: Why it has failed, or what it waits for.
+          type: string
+        outcome_url:
+          description: The path at which either manager reports the outcome. It takes wait.
+          type: string
       type: object
     Promise:
       properties:
@@ -11459,6 +11547,23 @@ components:
           type: string
         name:
           type: string
+        outcome:
+          description: How far the operation has come.
+          enum:
+            - running
+            - needs-person
+            - succeeded
+            - failed
+          type: string
+        outcome_fact:
+          $ref: "#/components/schemas/Fact"
+          description: The fact of outcome_reason.
+        outcome_reason:
+          description: Why it has failed, or what it waits for.
+          type: string
+        outcome_url:
+          description: The path at which either manager reports the outcome. It takes wait.
+          type: string
         request:
           type: string
         result:
@@ -12030,6 +12135,23 @@ components:
           format: int64
           minimum: 0
           type: integer
+        outcome:
+          description: How far the operation has come.
+          enum:
+            - running
+            - needs-person
+            - succeeded
+            - failed
+          type: string
+        outcome_fact:
+          $ref: "#/components/schemas/Fact"
+          description: The fact of outcome_reason.
+        outcome_reason:
+          description: Why it has failed, or what it waits for.
+          type: string
+        outcome_url:
+          description: The path at which either manager reports the outcome. It takes wait.
+          type: string
         started_at:
           format: date-time
           type: string
@@ -12768,6 +12890,23 @@ components:
       properties:
         id:
           type: string
+        outcome:
+          description: How far the operation has come.
+          enum:
+            - running
+            - needs-person
+            - succeeded
+            - failed
+          type: string
+        outcome_fact:
+          $ref: "#/components/schemas/Fact"
+          description: The fact of outcome_reason.
+        outcome_reason:
+          description: Why it has failed, or what it waits for.
+          type: string
+        outcome_url:
+          description: The path at which either manager reports the outcome. It takes wait.
+          type: string
       required:
         - id
       type: object
@@ -12860,6 +12999,16 @@ components:
         - elect
         - barrier
         - address
+      type: object
+    SwitchRequest:
+      additionalProperties: false
+      properties:
+        to:
+          description: The manager that is to lead. Nothing changes if it already does. The default is the standby.
+          enum:
+            - a
+            - b
+          type: string
       type: object
     SyslogFields:
       properties:
@@ -14675,6 +14824,23 @@ components:
             - "null"
         note:
           type: string
+        outcome:
+          description: How far the operation has come.
+          enum:
+            - running
+            - needs-person
+            - succeeded
+            - failed
+          type: string
+        outcome_fact:
+          $ref: "#/components/schemas/Fact"
+          description: The fact of outcome_reason.
+        outcome_reason:
+          description: Why it has failed, or what it waits for.
+          type: string
+        outcome_url:
+          description: The path at which either manager reports the outcome. It takes wait.
+          type: string
         runs:
           description: The jobs that are owed. Some may be left out by their conditions.
           items:
@@ -14732,7 +14898,7 @@ components:
       scheme: bearer
       type: http
 info:
-  description: "Two managers that lose no trap. A standby serves reads and forwards changes to the leader; with Futago-Forward: false it returns 421 and the leader's address. Go clients must send Futago-Forward: true. Repeat a change whose outcome is unknown (504) with the same Idempotency-Key. Errors are problem documents (RFC 9457)."
+  description: "Two managers that lose no trap. A standby serves reads and forwards changes to the leader; with Futago-Forward: false it returns 421 and the leader's address. Repeat a change whose outcome is unknown (504) with the same Idempotency-Key. Errors are problem documents (RFC 9457)."
   title: Futago
   version: "1"
 openapi: 3.1.0
@@ -14789,12 +14955,12 @@ paths:
       description: A token for futago agent enrol, valid at both managers. Requires the role operator.
       operationId: create-agent-token
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
       requestBody:
         content:
@@ -14839,12 +15005,12 @@ paths:
       description: The agents that it has enrolled stay. Requires the role operator.
       operationId: delete-agent-token
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -14920,6 +15086,16 @@ paths:
               - local
               - strong
             type: string
+        - description: Only the agents that serve this node, or a node of this scope.
+          explode: false
+          in: query
+          name: "on"
+          schema:
+            description: Only the agents that serve this node, or a node of this scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
       responses:
         "200":
           content:
@@ -14960,12 +15136,12 @@ paths:
       description: Both managers reject its certificate immediately. Commands already running on its host continue. Requires the role operator.
       operationId: delete-agent
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -15103,6 +15279,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/AlertPage"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -15127,12 +15308,12 @@ paths:
       description: Alerts that have resolved meanwhile are skipped. Requires the role operator.
       operationId: operate-alerts
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -15377,6 +15558,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/AccessPage"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -15587,12 +15773,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -15707,12 +15893,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -15874,12 +16060,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -15999,12 +16185,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -16097,18 +16283,25 @@ paths:
       description: Each session has its day's variables and calendars, and waits until the previous day has succeeded. Requires the role operator.
       operationId: start-days
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
             type: boolean
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
       requestBody:
         content:
           application/json:
@@ -16122,6 +16315,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/BatchStartedDays"
           description: OK
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -16241,12 +16443,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -16362,12 +16564,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -16531,12 +16733,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -16657,12 +16859,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -16907,12 +17109,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -17027,12 +17229,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -17194,12 +17396,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -17319,12 +17521,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -17467,18 +17669,25 @@ paths:
       description: Masked secrets are those of the stored channel. A failed delivery is a 409 with the cause. Requires the role operator.
       operationId: test-draft-channel
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
             type: boolean
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
       requestBody:
         content:
           application/json:
@@ -17486,8 +17695,32 @@ paths:
               $ref: "#/components/schemas/NotifyChannel"
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Progress"
+          description: The outcome, with wait.
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "204":
           description: No Content
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -17612,12 +17845,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -17733,12 +17966,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -17907,12 +18140,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -18033,12 +18266,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -18129,15 +18362,15 @@ paths:
       x-futago-role: operator
   /api/v1/channels/{name}/test:
     post:
-      description: Every request sends one. A failed delivery is a 409 with the cause. Requires the role operator.
+      description: A failed delivery is a 409 with the cause. Requires the role operator.
       operationId: test-channel
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -18152,9 +18385,40 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Progress"
+          description: The outcome, with wait.
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "204":
           description: No Content
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -18187,12 +18451,12 @@ paths:
       description: The clock becomes the log's time. Retention then deletes whatever is too old by it. Requires the role admin.
       operationId: confirm-clock
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -18330,12 +18594,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -18451,12 +18715,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -18620,12 +18884,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -18746,12 +19010,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -18924,12 +19188,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -19045,12 +19309,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -19214,12 +19478,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -19340,12 +19604,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -19518,12 +19782,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -19639,12 +19903,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -19808,12 +20072,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -19934,12 +20198,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -20161,12 +20425,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -20281,12 +20545,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -20448,12 +20712,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -20573,12 +20837,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -20831,12 +21095,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -20951,12 +21215,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -21118,12 +21382,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -21243,12 +21507,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -21475,12 +21739,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -21595,12 +21859,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -21762,12 +22026,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -21887,12 +22151,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -22063,12 +22327,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -22183,12 +22447,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -22350,12 +22614,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -22475,12 +22739,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -22629,18 +22893,25 @@ paths:
       description: The fault is really injected into the leader, shortly after the response, and the other manager takes over; futago drill measures that. The history names who ordered it. It is refused with 409 when the redundancy is not FULL, during a maintenance, and within 10 s of the last switch. Requires the role admin.
       operationId: drill
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
             type: boolean
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
       requestBody:
         content:
           application/json:
@@ -22654,6 +22925,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/Drill"
           description: OK
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -22771,12 +23051,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -22891,12 +23171,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -23058,12 +23338,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -23183,12 +23463,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -23345,12 +23625,12 @@ paths:
       description: Up to 200 events, all or none. Requires the role operator.
       operationId: note-events
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -23615,6 +23895,18 @@ paths:
               - local
               - strong
             type: string
+        - description: A node or scope. It is the same as facility.
+          explode: true
+          in: query
+          name: "on"
+          schema:
+            description: From this node, or from the nodes of this scope; repeat it for several. UNREGISTERED is from no known node.
+            items:
+              type: string
+            maxItems: 100
+            type:
+              - array
+              - "null"
       responses:
         "200":
           content:
@@ -23622,6 +23914,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/EventPage"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -23780,6 +24077,18 @@ paths:
             maximum: 1000
             minimum: 0
             type: integer
+        - description: A node or scope. It is the same as facility.
+          explode: true
+          in: query
+          name: "on"
+          schema:
+            description: From this node, or from the nodes of this scope; repeat it for several. UNREGISTERED is from no known node.
+            items:
+              type: string
+            maxItems: 100
+            type:
+              - array
+              - "null"
       responses:
         "200":
           content:
@@ -23974,12 +24283,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -24094,12 +24403,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -24261,12 +24570,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -24386,12 +24695,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -24484,12 +24793,12 @@ paths:
       description: Send it to the surviving manager when fencing fails. It needs no leader. A wrong confirmation can cause split brain. Requires the role admin.
       operationId: confirm-fence
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -24544,12 +24853,12 @@ paths:
       description: The drill continues after the response. GET /api/v1/fence shows its progress. Requires the role admin.
       operationId: drill-fence
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -24676,12 +24985,12 @@ paths:
       description: The groups of a barred host move to the other host, if that can run them. Requires the role operator.
       operationId: put-group-host
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -24821,12 +25130,12 @@ paths:
       description: Sets all of them or none. Requires the role admin.
       operationId: set-groups
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -24937,12 +25246,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -25105,12 +25414,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -25232,12 +25541,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -25329,15 +25638,15 @@ paths:
       x-futago-role: admin
   /api/v1/groups/{name}/operations:
     post:
-      description: "The operation is asynchronous: the group's state shows its progress. 409 means that there is nothing to do. The managers' built-in group can only be moved; that transfers leadership, and needs the role admin. Requires the role operator."
+      description: A start, stop or move continues after the reply, unless the request waits for its outcome. 409 means that there is nothing to do. The managers' built-in group can only be moved; that transfers leadership, and needs the role admin. Requires the role operator.
       operationId: operate-group
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -25352,6 +25661,13 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
       requestBody:
         content:
           application/json:
@@ -25359,8 +25675,47 @@ paths:
               $ref: "#/components/schemas/GroupWord"
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Progress"
+          description: The outcome, with wait.
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
+        "202":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Progress"
+          description: At a floating address, the switchover begins after this reply.
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "204":
           description: No Content
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -25556,12 +25911,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -25676,12 +26031,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -25843,12 +26198,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -25968,12 +26323,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -26066,12 +26421,12 @@ paths:
       description: Succeeds if the guest has no such probe. Requires the role admin.
       operationId: unload-probe
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -26149,12 +26504,12 @@ paths:
       description: Creates the guest if necessary. Its host then loads the probe, and the guest status shows the result. Requires the role admin.
       operationId: load-probe
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -26255,12 +26610,12 @@ paths:
       description: Creates a unit and a trigger of the same name in one change. Repeating it changes nothing, and enables no trigger. If either name has another definition, the response is 409. Requires the role operator.
       operationId: add-job
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -26418,12 +26773,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -26587,12 +26942,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -26715,12 +27070,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -26895,12 +27250,12 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-units
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -27013,12 +27368,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -27189,12 +27544,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -27316,12 +27671,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -27599,12 +27954,12 @@ paths:
       description: Its absence is reported again. It does not take leadership back. Requires the role admin.
       operationId: end-maintenance
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -27680,6 +28035,13 @@ paths:
             pattern: ^([^w]|..+)$
             x-pattern-description: a, b or a node of a pair
             type: string
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
       responses:
         "200":
           content:
@@ -27687,6 +28049,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/GroupdefMaintenanceStatus"
           description: OK
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -27706,15 +28077,15 @@ paths:
         - cluster
       x-futago-role: viewer
     put:
-      description: "That manager transfers leadership and leads only if the other one cannot; its absence is expected. The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. It is refused while the other manager is in maintenance. For a node of a pair, it moves the failover groups, and withholds the node's own alerts. The response does not wait for the groups: repeat a GET of this path until evacuation.empty is true. Requires the role admin."
+      description: That manager transfers leadership and leads only if the other one cannot; its absence is expected. The response is sent once the other manager leads, or after 5 s, and at a floating address at once. The status shows the current maintenance. It is refused while the other manager is in maintenance. For a node of a pair, it moves the failover groups, and withholds the node's own alerts. With wait, the response comes once the leadership and the groups have left the host. Requires the role admin.
       operationId: put-maintenance
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -27731,6 +28102,13 @@ paths:
             pattern: ^([^w]|..+)$
             x-pattern-description: a, b or a node of a pair
             type: string
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
       requestBody:
         content:
           application/json:
@@ -27744,6 +28122,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/GroupdefMaintenanceStatus"
           description: OK
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -27783,12 +28170,12 @@ paths:
       description: All modules are stored, or none. Requires the role operator.
       operationId: upload-mibs
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -27950,12 +28337,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -28071,12 +28458,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -28240,12 +28627,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -28366,12 +28753,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -28574,6 +28961,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/MonitoringPage"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -28600,12 +28992,12 @@ paths:
       description: Nothing is stored and no alert is raised. A repeated request checks again. On UNREGISTERED, a check that names its own target runs without a node. Requires the role operator.
       operationId: test-monitor
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -28748,12 +29140,12 @@ paths:
       description: The body has a JSON merge patch (RFC 7396) under the name of each object. All of them are changed, or none. Requires the role operator.
       operationId: patch-monitors
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -28862,12 +29254,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -28983,12 +29375,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -29157,12 +29549,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -29283,12 +29675,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -29382,12 +29774,12 @@ paths:
       description: It is shown once, and is valid until it is renewed or the monitor is removed. Requires the role operator.
       operationId: create-call-url
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -29499,6 +29891,12 @@ paths:
             maximum: 10000
             minimum: 1
             type: integer
+        - description: A node or scope. It is the same as scope.
+          in: query
+          name: "on"
+          schema:
+            maxLength: 64
+            type: string
       responses:
         "200":
           content:
@@ -29540,12 +29938,12 @@ paths:
       description: The body has a JSON merge patch (RFC 7396) under the name of each object. All of them are changed, or none. Requires the role operator.
       operationId: patch-nodes
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -29667,12 +30065,12 @@ paths:
           schema:
             maxLength: 64
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -29837,12 +30235,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -29966,12 +30364,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -30070,12 +30468,12 @@ paths:
       description: It stays dismissed, also if the service is restarted or the node is rewritten. Requires the role operator.
       operationId: dismiss-offer
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -30154,7 +30552,13 @@ paths:
         - explode: false
           in: query
           name: node
-          required: true
+          schema:
+            maxLength: 512
+            type: string
+        - description: A node or scope. It is the same as node.
+          explode: false
+          in: query
+          name: "on"
           schema:
             maxLength: 512
             type: string
@@ -30271,12 +30675,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -30391,12 +30795,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -30558,12 +30962,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -30683,12 +31087,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -30850,12 +31254,12 @@ paths:
       description: The user can sign in again while the provider allows it. Requires the role admin.
       operationId: end-oidc-session
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -30948,6 +31352,334 @@ paths:
       tags:
         - accounts
       x-futago-role: admin
+  /api/v1/outcomes/groups/{name}:
+    get:
+      description: The reply to the operation names this path in outcome_url. Requires the role viewer.
+      operationId: get-group-outcome
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - explode: false
+          in: query
+          name: verb
+          required: true
+          schema:
+            enum:
+              - start
+              - stop
+              - move
+            type: string
+        - description: Where the group is to run.
+          explode: false
+          in: query
+          name: host
+          schema:
+            description: Where the group is to run.
+            maxLength: 64
+            type: string
+        - description: The step of the group's state that records the order.
+          explode: false
+          in: query
+          name: step
+          schema:
+            description: The step of the group's state that records the order.
+            format: int64
+            minimum: 0
+            type: integer
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Progress"
+          description: OK
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get the outcome of a group's start, stop or move
+      tags:
+        - groups
+      x-futago-permission: groups:read
+      x-futago-role: viewer
+  /api/v1/outcomes/maintenance/{member}:
+    get:
+      description: The reply to the operation names this path in outcome_url. Requires the role viewer.
+      operationId: get-maintenance-outcome
+      parameters:
+        - description: a, b or a node of a pair.
+          in: path
+          name: member
+          required: true
+          schema:
+            description: a, b or a node of a pair.
+            maxLength: 64
+            type: string
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Progress"
+          description: OK
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get the outcome of the start of a maintenance
+      tags:
+        - cluster
+      x-futago-role: viewer
+  /api/v1/outcomes/runs/{name}:
+    get:
+      description: The reply to the operation names this path in outcome_url. Requires the role viewer.
+      operationId: get-runs-outcome
+      parameters:
+        - description: A batch, or one run.
+          in: path
+          name: name
+          required: true
+          schema:
+            description: A batch, or one run.
+            maxLength: 200
+            type: string
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Progress"
+          description: OK
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get the outcome of a command on nodes
+      tags:
+        - runs
+      x-futago-permission: runs:read
+      x-futago-role: viewer
+  /api/v1/outcomes/sessions:
+    get:
+      description: The reply to the operation names this path in outcome_url. Requires the role viewer.
+      operationId: get-sessions-outcome
+      parameters:
+        - description: A session. Repeat it for sessions that follow each other.
+          explode: true
+          in: query
+          name: id
+          required: true
+          schema:
+            description: A session. Repeat it for sessions that follow each other.
+            items:
+              type: string
+            maxItems: 100
+            type:
+              - array
+              - "null"
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Progress"
+          description: OK
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get the outcome of a job's start or repair
+      tags:
+        - jobs
+      x-futago-permission: jobs:read
+      x-futago-role: viewer
+  /api/v1/outcomes/switches/{term}:
+    get:
+      description: The reply to the operation names this path in outcome_url. Requires the role viewer.
+      operationId: get-switch-outcome
+      parameters:
+        - description: The term that the operation ends.
+          in: path
+          name: term
+          required: true
+          schema:
+            description: The term that the operation ends.
+            format: int64
+            minimum: 1
+            type: integer
+        - description: The manager that is to lead.
+          explode: false
+          in: query
+          name: to
+          required: true
+          schema:
+            description: The manager that is to lead.
+            enum:
+              - a
+              - b
+            type: string
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Progress"
+          description: OK
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get the outcome of a switchover or drill
+      tags:
+        - cluster
+      x-futago-permission: status:read
+      x-futago-role: viewer
   /api/v1/pairs:
     get:
       description: Sorted by name. Requires the role viewer.
@@ -31031,12 +31763,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -31151,12 +31883,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -31318,12 +32050,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -31443,12 +32175,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -31541,12 +32273,12 @@ paths:
       description: Ends the user's other sessions and logins. Requires the role viewer.
       operationId: change-own-password
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -31680,12 +32412,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -31801,12 +32533,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -31970,12 +32702,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -32096,12 +32828,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -32195,12 +32927,12 @@ paths:
       description: One request works for about two seconds. Repeat it while the reply has next. Requires the role admin.
       operationId: purge-events
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -32385,12 +33117,12 @@ paths:
       description: Used by futago replay, which determines what only the other history has. A batch that does not continue where the last one ended is rejected with 409. Requires the role admin.
       operationId: replay
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -32941,12 +33673,12 @@ paths:
           name: If-None-Match
           schema:
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -33050,12 +33782,12 @@ paths:
       description: "Creates the node, those of its scopes that do not exist, and the silence: all or none. If the node exists, the response is 412. Requires the role operator."
       operationId: add-node
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -33140,12 +33872,12 @@ paths:
       description: Removes all of them or none. Requires the role operator.
       operationId: remove-facilities
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -33316,12 +34048,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -33436,12 +34168,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -33603,12 +34335,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -33728,12 +34460,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -33904,12 +34636,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -34024,12 +34756,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -34191,12 +34923,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -34316,12 +35048,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -34493,12 +35225,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -34614,12 +35346,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -34783,12 +35515,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -34909,12 +35641,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -35059,12 +35791,12 @@ paths:
       description: Nothing is stored and no alert is raised. A custom role must also be able to read events. Requires the role operator.
       operationId: test-rules
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -35203,12 +35935,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -35324,12 +36056,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -35493,12 +36225,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -35619,12 +36351,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -35741,6 +36473,16 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
+        - description: A node or scope. Unlike node, it must exist.
+          explode: false
+          in: query
+          name: "on"
+          schema:
+            description: A node or scope. Unlike node, it must exist.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
         - description: "State of a run: waiting for its agent, allowed to start, or final. Of the final states, only ended certainly ran, and indeterminate may have."
           explode: false
           in: query
@@ -35794,6 +36536,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/RunPage"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -35817,18 +36564,25 @@ paths:
       description: Each node runs it at most once, when its agent fetches it. Every user with read access can read the command, its environment and its output. Secrets in the environment are sealed, and masked in both. Requires the role operator.
       operationId: order-runs
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
             type: boolean
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
       requestBody:
         content:
           application/json:
@@ -35843,6 +36597,14 @@ paths:
                 $ref: "#/components/schemas/OrderedRuns"
           description: Created
           headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
             Location:
               schema:
                 type: string
@@ -35908,6 +36670,13 @@ paths:
               - local
               - strong
             type: string
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
       responses:
         "200":
           content:
@@ -35915,6 +36684,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/Run"
           description: OK
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -36077,12 +36855,12 @@ paths:
       description: Runs that have not started are cancelled. Running ones are stopped by their agents, which report the result. It is not an error if nothing is left to stop. Requires the role operator.
       operationId: stop-runs
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -36144,12 +36922,12 @@ paths:
       description: The objects and tasks that were suspended after repeated crashes run again. Requires the role admin.
       operationId: end-safe-mode
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -36199,6 +36977,18 @@ paths:
           name: Futago-Forward
           schema:
             type: boolean
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -36221,6 +37011,11 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -36245,12 +37040,12 @@ paths:
       description: Returns at once. Only a community changes the configuration. Requires the role operator.
       operationId: start-scan
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -36364,12 +37159,12 @@ paths:
       description: Stores all or nothing, up to 500 dependencies and 500 monitors, and returns it. A larger proposal is stored in parts, and a repeated request stores what is still missing. Requires the role operator.
       operationId: accept-scan
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -36534,12 +37329,12 @@ paths:
       description: Its findings so far stay. Requires the role operator.
       operationId: stop-scan
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -36682,12 +37477,12 @@ paths:
           schema:
             maxLength: 64
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -36847,12 +37642,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -36997,12 +37792,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -37096,12 +37891,12 @@ paths:
       description: The node stays. Succeeds if it is not a member. Requires the role operator.
       operationId: drop-scope-member
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -37174,12 +37969,12 @@ paths:
       description: Succeeds if the node is a member already. Requires the role operator.
       operationId: add-scope-member
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -37284,12 +38079,12 @@ paths:
       description: Needs every member. Seals the configuration's secrets with the new key, which changes the revisions of their objects. Requires the role admin.
       operationId: rotate-secret-key
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -37334,12 +38129,12 @@ paths:
       description: A series that is still reported begins again. Requires the role admin.
       operationId: delete-series
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -37539,6 +38334,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/SessionPage"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -37562,18 +38362,25 @@ paths:
       description: The session uses the unit's definition at its start. Requires the role operator.
       operationId: start-session
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
             type: boolean
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
       requestBody:
         content:
           application/json:
@@ -37588,6 +38395,14 @@ paths:
                 $ref: "#/components/schemas/StartedSession"
           description: Created
           headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
             Location:
               schema:
                 type: string
@@ -37763,6 +38578,13 @@ paths:
               - local
               - strong
             type: string
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
       responses:
         "200":
           content:
@@ -37770,6 +38592,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/SessionDetail"
           description: OK
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -37796,12 +38627,12 @@ paths:
       description: 409 means that the job's state does not allow the operation; the response says what is allowed. Requires the role operator.
       operationId: operate-session
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -37814,6 +38645,13 @@ paths:
           schema:
             maxLength: 40
             type: string
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
       requestBody:
         content:
           application/json:
@@ -37821,8 +38659,32 @@ paths:
               $ref: "#/components/schemas/Operation"
         required: true
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Progress"
+          description: The outcome, with wait.
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "204":
           description: No Content
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -37936,12 +38798,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -38054,12 +38916,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -38226,12 +39088,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -38344,12 +39206,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -38522,12 +39384,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -38625,12 +39487,12 @@ paths:
       description: Removes all of them or none. A name that does not exist is skipped. Requires the role operator.
       operationId: remove-silences
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -38732,12 +39594,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -38901,12 +39763,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -39027,12 +39889,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -39204,12 +40066,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -39324,12 +40186,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -39491,12 +40353,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -39616,12 +40478,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -39714,12 +40576,12 @@ paths:
       description: The leader reads them with the node's SNMP settings. A device that does not answer gives 409. Requires the role operator.
       operationId: walk-snmp
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -39806,31 +40668,90 @@ paths:
       x-futago-role: viewer
   /api/v1/switch:
     post:
-      description: The other manager becomes the leader. The request is rejected if it has not caught up. Requires the role admin.
+      description: The other manager becomes the leader. The request is rejected if it has not caught up. At a floating address, the reply is 202 and comes before the transfer. Requires the role admin.
       operationId: switch
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
           schema:
             type: boolean
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/SwitchRequest"
       responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Progress"
+          description: The outcome, with wait.
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
+        "202":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Progress"
+          description: At a floating address, the switchover begins after this reply.
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "204":
           description: No Content
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -39902,6 +40823,11 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -40111,12 +41037,12 @@ paths:
       description: With restore, those that were removed are created again, together or not at all. The nodes' values, overrides, pauses and the site's edits stay. Requires the role operator.
       operationId: update-template
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -40218,7 +41144,13 @@ paths:
         - explode: false
           in: query
           name: node
-          required: true
+          schema:
+            maxLength: 512
+            type: string
+        - description: A node or scope. It is the same as node.
+          explode: false
+          in: query
+          name: "on"
           schema:
             maxLength: 512
             type: string
@@ -40258,12 +41190,12 @@ paths:
       description: Changes the nodes, the template's scope, its monitors and its dependency together, or nothing. A node is created for an agent that has none, and for a name that is given the template's variables. Requires the role operator.
       operationId: use-template
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -40422,12 +41354,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -40543,12 +41475,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -40719,12 +41651,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -40845,12 +41777,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -40944,12 +41876,12 @@ paths:
       description: Requires both managers, but not the old register. The response is sent when the new one is in use. After a 504 the managers continue the move, and the request may be repeated, also with another register. Requires the role admin.
       operationId: put-third-vote
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -41206,12 +42138,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -41318,12 +42250,12 @@ paths:
           schema:
             maxLength: 64
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -41495,6 +42427,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/TriggerPlan"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -41598,12 +42535,12 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-triggers
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -41715,12 +42652,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -41889,12 +42826,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -42017,12 +42954,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -42118,12 +43055,12 @@ paths:
       description: The trigger stays unchanged. The response is the run as it is now planned. Requires the role operator.
       operationId: change-planned-run
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -42269,12 +43206,12 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -42389,12 +43326,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -42556,12 +43493,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -42681,12 +43618,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -42857,12 +43794,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -42979,12 +43916,12 @@ paths:
           name: keep_tokens
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -43147,12 +44084,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -43280,12 +44217,12 @@ paths:
           name: lenient
           schema:
             type: boolean
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -43517,12 +44454,12 @@ paths:
       description: The response comes once the change is committed. The server's state shows when it has taken effect. Requires the role operator.
       operationId: operate-real-server
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -43637,12 +44574,12 @@ paths:
       description: The manager uses the node's credentials. A repeated set or invoke is refused (409), because results are not stored. Requires the role operator.
       operationId: call-winrm
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -43706,6 +44643,18 @@ paths:
           name: Futago-Forward
           schema:
             type: boolean
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: Only the work of this unit.
           explode: false
           in: query
@@ -43738,6 +44687,11 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -43762,12 +44716,12 @@ paths:
       description: retry runs what has failed and what follows it, with the unit as it is now. accept counts jobs as done, and continues. waive gives the rest up. continue is a retry with the unit as it was. Requires the role operator.
       operationId: operate-work
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
             examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+              - nightly-4711
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
@@ -43782,6 +44736,13 @@ paths:
             description: Of the work, of one of its sessions, or of a unit with one unfinished piece.
             maxLength: 64
             type: string
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
       requestBody:
         content:
           application/json:
@@ -43795,6 +44756,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/WorkWorkOutcome"
           description: OK
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":

@@ -20,6 +20,7 @@ import (
 	_ "github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/fact/japanese"
 	_ "github.com/futago/futago/internal/fact/jobfact"
+	_ "github.com/futago/futago/internal/fact/operationfact"
 	_ "github.com/futago/futago/internal/fact/runfact"
 	_ "github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/futago"

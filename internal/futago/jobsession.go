@@ -385,6 +385,7 @@ type SessionHead struct {
 type SessionDetail struct {
 	SessionStart
 	Whole SessionTree `json:"whole"`
+	Progress
 }
 
 // SessionTree is a job of a session, with its runs and the jobs in it.

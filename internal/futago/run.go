@@ -66,6 +66,7 @@ type Run struct {
 	State    RunState   `json:"state"`
 	Batch    RunBatch   `json:"batch"`
 	RunRecord
+	Progress
 }
 
 // RunRecord is what became of a run after it was ordered. Times are of the managers'

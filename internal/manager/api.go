@@ -47,7 +47,7 @@ const (
 func (m *Manager) listenAPI(ctx context.Context) (_ *apiServer, err error) {
 	api, err := httpapi.New(httpapi.Options{ //nolint:contextcheck // requests bring their own
 		Services: m.allServices(), Gatherer: m.registry, Join: m.admission, SessionKey: m.dir.Keys().Derive(sessionKeyPurpose),
-		Version: version.String(), Logger: m.log, Now: m.now,
+		Version: version.String(), Logger: m.log, Now: m.now, Floating: m.cfg.Floating.Addresses,
 	})
 	if err != nil {
 		return nil, err
@@ -71,6 +71,7 @@ func (m *Manager) listenAPI(ctx context.Context) (_ *apiServer, err error) {
 		Handler:           api.Handler(), //nolint:contextcheck // requests bring their own
 		ReadHeaderTimeout: apiHeaderTimeout, IdleTimeout: apiIdleTimeout,
 		TLSConfig: serving, ErrorLog: errLog, HTTP2: &http.HTTP2Config{WriteByteTimeout: apiStall},
+		ConnContext: api.Floating().ConnContext, ConnState: api.Floating().ConnState,
 	}
 	a.server.RegisterOnShutdown(func() { m.agents.Close() }) // it would wait for their polls
 	a.unix = &http.Server{

@@ -2,7 +2,6 @@ package manager
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/futago/futago/internal/failover/fence/rule"
@@ -79,25 +78,6 @@ func (m *Manager) dispossesses(ses *session, id futago.MemberID) error {
 	}
 	return futago.Errorf(futago.CodeConflict, "only manager %s has all acknowledged data, and replacing it with an empty directory would lose that data", id).
 		WithAction("bring its host back with its disk; if that is permanently lost, run futago recover --lost on the host of manager %s first", m.node.Member)
-}
-
-func (s clusterService) SwitchLeader(ctx context.Context, a service.Actor) error {
-	if work, planned := s.m.inMaintenance(ctx, s.m.node.Member.Peer()); planned && s.m.acting() {
-		return futago.Errorf(futago.CodeConflict, "%s", work).
-			WithAction("end that first: futago maintenance off --member %s", work.Member)
-	}
-	if err := s.m.refuseUnhealthyStandby(ctx); err != nil {
-		return err
-	}
-	err := s.m.handOver(ctx, futago.CausePlanned, "asked by "+a.Name)
-	if e, ok := errors.AsType[*futago.Error](err); ok && e.Code == futago.CodeNotLeader && e.Action == "" {
-		id, api := s.Leader()
-		if id == "" {
-			return e.WithAction("see futago status")
-		}
-		return e.WithAction("ask the leader: futago switch on the host of manager %s, or with --api %s", id, api)
-	}
-	return err
 }
 
 // moveTimeout bounds a move of the register: less than a client waits.

@@ -19,6 +19,9 @@ const drillDelay = 200 * time.Millisecond
 // heeds nobody else.
 func (s clusterService) Drill(ctx context.Context, a service.Actor, kind futago.DrillKind, force bool) (d futago.Drill, err error) {
 	m := s.m
+	if first, repeated := service.FirstReply[futago.Drill](a); repeated {
+		return first, nil
+	}
 	if !m.acting() {
 		id, api := s.Leader()
 		e := futago.Errorf(futago.CodeNotLeader, "manager %s is not the leader, and a drill targets the leader", m.node.Member).
@@ -33,26 +36,34 @@ func (s clusterService) Drill(ctx context.Context, a service.Actor, kind futago.
 	does := map[futago.DrillKind]string{
 		futago.DrillPlanned: "hands over", futago.DrillProcess: "is killed", futago.DrillFreeze: "is frozen",
 	}[kind]
+	order := m.orderSwitchover("drill by " + a.Name)
+	order.Planned, order.Drill = kind == futago.DrillPlanned, true
+	if err := m.recordOrder(ctx, service.Actor{Name: a.Name}, order); err != nil {
+		return d, err
+	}
 	if err := s.m.propose(ctx, &command.Report{
 		Member: m.node.Member, Topic: "drill", Severity: futago.SeverityNotice,
 		Message: fmt.Sprintf("drill: manager %s %s, ordered by %s", m.node.Member, does, a.Name),
-	}, a); err != nil {
+	}, service.Replying(a, d)); err != nil {
 		return d, err
 	}
 	ctx = context.WithoutCancel(ctx)
 	m.tasks.Go(func() {
 		time.Sleep(drillDelay)
-		if err := m.strike(ctx, kind, a.Name); err != nil {
+		if err := m.strike(ctx, kind, a.Name, order); err != nil {
 			m.log.Error("the drill cannot start", "err", err)
 		}
 	})
 	return d, nil
 }
 
-func (m *Manager) strike(ctx context.Context, kind futago.DrillKind, by string) error {
+func (m *Manager) strike(ctx context.Context, kind futago.DrillKind, by string, order switchover) error {
 	if kind == futago.DrillPlanned {
-		return m.transferLeadership(ctx, gift{Cause: futago.CausePlanned, Detail: "drill by " + by, Drill: true})
+		m.switching.Lock()
+		defer m.switching.Unlock()
+		return m.carryOut(ctx, service.Actor{Name: by}, order)
 	}
+	defer m.releaseClients(ctx)()
 	return m.tether.conn.Send(controllerlink.Message{Drill: &controllerlink.Drill{Kind: kind, By: by}})
 }
 

@@ -10,12 +10,14 @@ import (
 
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/placement"
 	"github.com/futago/futago/internal/failover/server/coordinator"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/operation"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -80,12 +82,16 @@ func (s groupService) DeleteGroup(ctx context.Context, a service.Actor, name str
 }
 
 // OperateGroup implements [service.Groups].
-func (s groupService) OperateGroup(ctx context.Context, a service.Actor, name string, w futago.GroupWord) error {
+func (s groupService) OperateGroup(ctx context.Context, a service.Actor, name string, w futago.GroupWord) (futago.Progress, error) {
+	if first, repeated := service.FirstReply[futago.Progress](a); repeated && first.Outcome != "" { // a switchover has its own reply
+		return first, nil
+	}
 	confirmed, err := s.confirmOff(ctx, a, name, w)
 	if err != nil {
-		return err
+		return futago.Progress{}, err
 	}
-	err = s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
+	op := operation.Succeeded()
+	err = s.stepOn(ctx, &a, func(ctx context.Context, ses *session) (command.Proposal, error) {
 		g, err := ses.store.Group(ctx, name)
 		if err != nil {
 			return nil, err
@@ -107,6 +113,14 @@ func (s groupService) OperateGroup(ctx context.Context, a service.Actor, name st
 		}
 		next, err := placement.Operate(g, state, w, a.Name, s.m.now())
 		next = placement.ObserveBeforeRelease(state, next)
+		if slices.Contains([]futago.GroupVerb{futago.GroupVerbStart, futago.GroupVerbStop, futago.GroupVerbMove}, w.Verb) {
+			order := groupdef.Order{Verb: w.Verb, Host: w.Host, Step: next.Step}
+			if w.Verb == futago.GroupVerbMove {
+				order.Host = next.To
+			}
+			op = operation.Group(name, order)
+		}
+		a = service.Replying(a, op)
 		report := groupfact.Report.New(name, next.WhyFact)
 		return &command.StepGroup{State: next, Reports: []string{next.Why}, Facts: []*futago.Fact{report}}, err
 	})
@@ -115,9 +129,9 @@ func (s groupService) OperateGroup(ctx context.Context, a service.Actor, name st
 	}
 	formerHost := futago.CodeOf(err) == futago.CodeInvalid
 	if confirmed && (futago.CodeOf(err) == futago.CodeConflict || formerHost) { // the group itself had nothing to release
-		return nil
+		return op, nil
 	}
-	return err
+	return op, err
 }
 
 var errNotAwaited = errors.New("no group waits for that host")
@@ -128,9 +142,10 @@ func (s groupService) confirmOff(ctx context.Context, a service.Actor, group str
 	if w.Verb != "release" || w.Host == "" {
 		return false, nil
 	}
+	a.Claim = nil // the request is not complete before the group's own step
 	for range 2 { // the host's own state and that of its peer can each have a wait
 		a.Proposal[0]++ // the release is a proposal of its own
-		err := s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
+		err := s.stepOn(ctx, &a, func(ctx context.Context, ses *session) (command.Proposal, error) {
 			return endWaitFor(ctx, ses, group, w.Host, a.Name)
 		})
 		if errors.Is(err, errNotAwaited) || isOwn(group, err) {
@@ -187,7 +202,7 @@ func (s *session) groupHosts(ctx context.Context) ([]futago.GroupHostState, erro
 
 // OperateGroupHost implements [service.Groups].
 func (s groupService) OperateGroupHost(ctx context.Context, a service.Actor, id futago.MemberID, w futago.GroupHostWord) error {
-	return s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
+	return s.stepOn(ctx, &a, func(ctx context.Context, ses *session) (command.Proposal, error) {
 		list, err := ses.groupHosts(ctx)
 		if err != nil {
 			return nil, err
@@ -213,8 +228,8 @@ func (s groupService) OperateGroupHost(ctx context.Context, a service.Actor, id 
 }
 
 // stepOn proposes the step that next makes of the present state, and anew while others take
-// steps meanwhile. A request that is repeated gets the answer that it got.
-func (s groupService) stepOn(ctx context.Context, a service.Actor, next func(context.Context, *session) (command.Proposal, error)) error {
+// steps meanwhile. A request that is repeated gets the answer that it got. next may add its reply to a.
+func (s groupService) stepOn(ctx context.Context, a *service.Actor, next func(context.Context, *session) (command.Proposal, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	for try := byte(0); ; try++ {
@@ -228,7 +243,7 @@ func (s groupService) stepOn(ctx context.Context, a service.Actor, next func(con
 			return err
 		}
 		// Each try is a proposal of its own, or it would get the answer of the first.
-		own := a
+		own := *a
 		own.Proposal[len(own.Proposal)-1] += try
 		if err = s.m.propose(ctx, p, own); futago.CodeOf(err) != futago.CodeConflict {
 			return err

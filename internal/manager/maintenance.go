@@ -74,7 +74,7 @@ func (m *Manager) standAside(ctx context.Context) error {
 	if !fit(m.ask(ctx, s, m.node.Member.Peer()), m.node.Member, s.machine.Applied().Index, m.registerStatus(s)) {
 		return nil
 	}
-	return m.handOver(ctx, futago.CausePlanned, work.String())
+	return m.standDown(context.WithoutCancel(ctx), m.orderSwitchover(work.String()))
 }
 
 // fit reports whether a manager that was asked by the leader can take over: it
@@ -89,6 +89,10 @@ func fit(other answer, leader futago.MemberID, applied uint64, register *futago.
 // other one to lead.
 func (s clusterService) PutMaintenance(ctx context.Context, a service.Actor, w futago.Maintenance, force bool) (futago.Maintenance, error) {
 	now := s.m.now()
+	if a.Repeated {
+		w.By, w.Until = a.Name, w.Until.UTC()
+		return w, nil
+	}
 	if !w.Active(now) || w.Until.Sub(now) > maintenanceMost {
 		return w, futago.Errorf(futago.CodeInvalid, "maintenance until %s: that is not within the next 30 days", w.Until.Format(time.RFC3339)).
 			WithAction("give a time by which the work will be done; maintenance can be ended early")
@@ -102,7 +106,7 @@ func (s clusterService) PutMaintenance(ctx context.Context, a service.Actor, w f
 			return w, err
 		}
 	}
-	if err := s.m.propose(ctx, &command.PutMaintenance{Maintenance: w}, a); err != nil {
+	if err := s.m.propose(ctx, &command.PutMaintenance{Maintenance: w}, a); err != nil || a.Floating {
 		return w, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, handoverPatience)

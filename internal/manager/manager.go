@@ -103,6 +103,9 @@ type Manager struct {
 	transfers *transfer.Store // nil on the third vote
 	logs      *logs.Store     // likewise
 
+	// switching is held during a planned transfer of the leadership.
+	switching sync.Mutex
+
 	api   *apiServer        // nil on the third vote
 	diary *processlog.Diary // nil when none can be kept
 	own   *ownRegister      // nil where the third vote is a manager

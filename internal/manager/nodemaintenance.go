@@ -17,7 +17,7 @@ func errNoGroupHost(id futago.MemberID) error {
 // maintainNode begins, changes or, with nil, ends the maintenance of a pair's node.
 func maintainNode(ctx context.Context, m *Manager, a service.Actor, id futago.MemberID, work *futago.Maintenance) error {
 	active := func(h futago.GroupHostState) bool { return h.Maintenance != nil && h.Maintenance.Active(m.now()) }
-	return m.groupService().stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
+	return m.groupService().stepOn(ctx, &a, func(ctx context.Context, ses *session) (command.Proposal, error) {
 		site, err := ses.store.GroupSite(ctx)
 		if err != nil {
 			return nil, err

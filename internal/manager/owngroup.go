@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/operation"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -103,15 +104,22 @@ func managersProblem(st *futago.ClusterStatus, g *futago.GroupStatus) string {
 }
 
 // ownGroup does to the managers' own group what a person says. A move is a switch.
-func (s groupService) ownGroup(ctx context.Context, a service.Actor, w futago.GroupWord) error {
+func (s groupService) ownGroup(ctx context.Context, a service.Actor, w futago.GroupWord) (futago.Progress, error) {
 	leader, _ := s.m.clusterService().Leader()
+	elsewhere := w.Host == "" || w.Host.Peer() != "" && w.Host != leader
+	if w.Verb == futago.GroupVerbMove && (elsewhere || a.Repeated) {
+		return s.m.clusterService().SwitchLeader(ctx, a, w.Host)
+	}
+	return operation.Succeeded(), refuseOwnGroup(w, leader)
+}
+
+// refuseOwnGroup returns nil for a word that asks for what is so already. It is not for a switchover.
+func refuseOwnGroup(w futago.GroupWord, leader futago.MemberID) error {
 	switch {
 	case w.Host != "" && w.Host.Peer() == "":
 		return futago.Errorf(futago.CodeInvalid, "member %q has no floating addresses", w.Host).WithAction("name a or b")
-	case w.Verb == futago.GroupVerbMove && w.Host != "" && w.Host == leader:
-		return futago.Errorf(futago.CodeConflict, "manager %s is already the leader", leader)
 	case w.Verb == futago.GroupVerbMove:
-		return s.m.clusterService().SwitchLeader(ctx, a)
+		return futago.Errorf(futago.CodeConflict, "manager %s is already the leader", leader)
 	case w.Verb == futago.GroupVerbStart && leader == "":
 		return futago.Errorf(futago.CodeUnavailable, "there is no leader").WithAction("see futago status for what is missing")
 	case w.Verb == futago.GroupVerbStart && w.Host != "" && w.Host != leader:

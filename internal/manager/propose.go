@@ -24,6 +24,9 @@ func (m *Manager) propose(ctx context.Context, p command.Proposal, a service.Act
 	}
 	h := p.Header()
 	h.ID, h.At, h.By = a.Proposal, m.now().UTC(), a.Name
+	if ses.recordsClaims() {
+		h.Claim = a.Claim
+	}
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	res, err := ses.raft.Propose(ctx, p)

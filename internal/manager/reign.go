@@ -116,9 +116,6 @@ func (m *Manager) transferLeadership(ctx context.Context, why gift) error {
 	if err != nil {
 		return err
 	}
-	if why.Cause == futago.CausePlanned {
-		m.commitSamples(ctx)
-	}
 	m.reigns.mu.Lock()
 	why.Term, why.begun = s.raft.Proof().Term, time.Now()
 	m.reigns.gave = &why
@@ -196,7 +193,13 @@ func (m *Manager) acts(r raftfsm.Reign) {
 			Detect: futago.Duration(detect), Elect: futago.Duration(elect), Barrier: futago.Duration(barrier),
 		}
 		if !m.fence.explain(&s, r) && !m.knowsWhy(&s, r) {
-			m.recordSwitch(s) // at once, for the answer may be late and this reign short
+			order, planned := m.announced(r.Term)
+			if planned && r.Transferred {
+				s.Cause, s.Detail, s.Drill = futago.CausePlanned, order.Detail, order.Drill
+			}
+			if r.Transferred || !planned { // otherwise only the answer tells a slow transfer from a failure
+				m.recordSwitch(s) // at once, for the answer may be late and this reign short
+			}
 			m.askWhy(&s, r)
 		}
 		m.reigns.mu.Lock()

@@ -111,6 +111,8 @@ type Meta struct {
 	At time.Time `json:"at"`
 	// By names the user, token or member who asked for it.
 	By string `json:"by"`
+	// Claim is the idempotency key of the request, if it has one.
+	Claim *Claim `json:"claim,omitzero" since:"9"`
 }
 
 // Header returns the meta data itself: every JSON entry has it by embedding,

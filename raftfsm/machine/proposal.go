@@ -59,6 +59,11 @@ func (t *transaction) proposal(e *Entry, p command.Proposal) (Result, error) {
 	if res.Code == "" {
 		m.buf = appendBytes(m.buf, e.Data)
 	}
+	if claim := p.Header().Claim; claim != nil && refused == nil {
+		if err := t.tx.PutClaim(claim, m.applied.LogTime); err != nil {
+			return Result{}, err
+		}
+	}
 	// A refused batch is planned again under the same ID.
 	if evident || refused != nil && hasBatch(p) {
 		return res, nil

@@ -41,7 +41,7 @@ func alertRoutes(r routes) {
 	})
 	rest.Do(r, huma.Operation{
 		OperationID: "test-channel", Method: http.MethodPost, Path: "/api/v1/channels/{name}/test", Tags: tags, Summary: "Send a test message",
-		Description: "Every request sends one. A failed delivery is a 409 with the cause.",
+		Description: "A failed delivery is a 409 with the cause.",
 	}, rest.Operates("channels"), func(ctx context.Context, alerts service.Alerts, in *rest.Named) error {
 		return alerts.TestChannel(rest.WithWarnings(ctx, r), in.Name, nil)
 	})

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/replica/keyring"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/service"
+	"github.com/futago/futago/raftfsm/command"
 )
 
 // limited is the service as a custom role sees it.
@@ -39,6 +40,13 @@ func (v limited) Switches(ctx context.Context, before uint64, limit int) ([]futa
 		return nil, nil
 	}
 	return v.next.Switches(ctx, before, limit)
+}
+
+func (v limited) Switchover(ctx context.Context, term uint64, to futago.MemberID) (futago.Progress, error) {
+	if !v.Reads("status") {
+		return futago.Progress{}, v.Role.Deny("read status")
+	}
+	return v.next.Switchover(ctx, term, to)
 }
 
 // These have no limits beyond the permission of their routes.
@@ -73,8 +81,16 @@ func (v limited) IssueJoinToken(context.Context, futago.MemberID, time.Duration)
 	return "", v.Closed("IssueJoinToken")
 }
 
-func (v limited) SwitchLeader(context.Context, service.Actor) error {
-	return v.Closed("SwitchLeader")
+func (v limited) SwitchLeader(context.Context, service.Actor, futago.MemberID) (futago.Progress, error) {
+	return futago.Progress{}, v.Closed("SwitchLeader")
+}
+
+func (v limited) Claimed(context.Context, command.ID, bool) (*command.Claim, error) {
+	return nil, v.Closed("Claimed")
+}
+
+func (v limited) RecordClaim(context.Context, service.Actor) error {
+	return v.Closed("RecordClaim")
 }
 
 func (v limited) Drill(context.Context, service.Actor, futago.DrillKind, bool) (futago.Drill, error) {

@@ -99,9 +99,9 @@ func (v limited) Group(ctx context.Context, name string) (futago.Group, error) {
 	return v.next.Group(ctx, name)
 }
 
-func (v limited) OperateGroup(ctx context.Context, a service.Actor, name string, w futago.GroupWord) error {
+func (v limited) OperateGroup(ctx context.Context, a service.Actor, name string, w futago.GroupWord) (futago.Progress, error) {
 	if err := v.CheckGroup(ctx, name); err != nil {
-		return err
+		return futago.Progress{}, err
 	}
 	return v.next.OperateGroup(ctx, a, name, w)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/batch/sessioncsv"
+	"github.com/futago/futago/internal/site/operation"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -19,7 +20,17 @@ func batchRoutes(r routes) {
 		OperationID: "start-days", Method: http.MethodPost, Path: batch.DaysPath, Tags: tags, Summary: "Start a job unit for a business day, or a range of days",
 		Description: "Each session has its day's variables and calendars, and waits until the previous day has succeeded.",
 	}, rest.Operates("jobs"), func(ctx context.Context, jobs service.Jobs, in *rest.Body[batch.BusinessDays]) (batch.StartedDays, error) {
-		return jobs.StartDays(rest.WithWarnings(ctx, r), r.Actor(ctx), in.Body)
+		started, err := jobs.StartDays(rest.WithWarnings(ctx, r), r.Actor(ctx), in.Body)
+		var sessions []string
+		for _, day := range started.Days {
+			if day.Session != "" {
+				sessions = append(sessions, day.Session)
+			}
+		}
+		if err == nil && !in.Body.DryRun {
+			r.Report(ctx, operation.Sessions(sessions...))
+		}
+		return started, err
 	})
 	rest.Handle(r, huma.Operation{
 		OperationID: "change-planned-run", Method: http.MethodPost, Path: "/api/v1/triggers/{name}/operate", Tags: tags, Summary: "Hold, cancel or move a planned run, or skip one of its jobs",

@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/site/operation"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -32,6 +33,14 @@ func workRoutes(r routes) {
 		Body work.WorkOperation
 	},
 	) (work.WorkOutcome, error) {
-		return jobs.OperateWork(ctx, r.Actor(ctx), in.ID, in.Body)
+		out, err := jobs.OperateWork(ctx, r.Actor(ctx), in.ID, in.Body)
+		switch {
+		case err != nil || in.Body.DryRun:
+		case in.Body.Verb == work.VerbWaive || out.Session == "":
+			r.Report(ctx, operation.Succeeded())
+		default:
+			r.Report(ctx, operation.Sessions(out.Session))
+		}
+		return out, err
 	})
 }

@@ -12,6 +12,8 @@ type Permission struct {
 	Level access.Level
 	// Controls is another kind whose operators get the controls of a page.
 	Controls string
+	// OrOperates is another kind whose operators are admitted too. The service limits what they see.
+	OrOperates string
 }
 
 // Need says who may call a route: the least built-in role, and the permission of a custom one.
@@ -35,6 +37,9 @@ func Reads(kind string) Need {
 func Operates(kind string) Need {
 	return Need{futago.RoleOperator, Permission{Kind: kind, Level: access.Operate}}
 }
+
+// ReadsRun admits the readers of runs, and the operators of jobs, who may read the runs of their jobs.
+var ReadsRun = Need{futago.RoleViewer, Permission{Kind: "runs", Level: access.Read, OrOperates: "jobs"}}
 
 // Writes admits operators, and custom roles that write a kind.
 func Writes(kind string) Need {

@@ -34,6 +34,8 @@ type Server interface {
 	SkipAudit(ctx context.Context)
 	// Warn adds a warning to the response.
 	Warn(ctx context.Context, text string)
+	// Report adds the outcome of the request's operation to the response.
+	Report(ctx context.Context, p futago.Progress)
 	VerifyRead(ctx context.Context) error
 	Now() time.Time
 

@@ -25,14 +25,18 @@ func Limited(next service.Runs, limits rest.Limits, jobs service.Jobs) service.R
 	return limited{limits, next, jobs}
 }
 
-// runFilter accepts the runs on the role's nodes, except those of others' job units.
+// runFilter accepts the runs on the role's nodes, except those of others' job units. A role that operates jobs reads their runs.
 // To stop a run, the role must also allow its OS user and its job.
 func (v limited) runFilter(ctx context.Context, stopping bool) (func(futago.Run) bool, error) {
 	r, err := v.Reach(ctx)
 	units := map[string]futago.JobID{}
 	return func(run futago.Run) bool {
 		o := run.Batch.Order
-		return v.Reads("runs") && slices.ContainsFunc(v.Role.Parts(), func(role *access.Role) bool {
+		return slices.ContainsFunc(v.Role.Parts(), func(role *access.Role) bool {
+			isOwnJob := !stopping && o.Session != "" && role.Grants("jobs", access.Operate)
+			if !v.Reads("runs") && !isOwnJob {
+				return false
+			}
 			if stopping && (role.CheckUser(o.User) != nil || o.Session != "" && !role.Grants("jobs", access.Operate)) {
 				return false
 			}

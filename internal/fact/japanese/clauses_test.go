@@ -41,7 +41,7 @@ internal/manager/reign.go
 internal/manager/status.go
 internal/manager/halted.go
 internal/manager/serve/alertsilences.go
-internal/manager/*.go SwitchLeader handOver standby notLeading ForwardChange hostFencing assess explain problem
+internal/manager/*.go maySwitch handOver standby notLeading ForwardChange hostFencing assess explain problem
 internal/recovery/forecast/*.go
 internal/run/server/agents/*.go status doubt wrongPlatform alsoServes Host mayServe
 internal/node/agent.go named

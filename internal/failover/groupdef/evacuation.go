@@ -15,6 +15,7 @@ type MaintenanceStatus struct {
 	futago.Maintenance
 	// Evacuation is nil in the reply of a manager before 0.8.0.
 	Evacuation *Evacuation `json:"evacuation,omitempty" doc:"Whether the failover groups have left the host."`
+	futago.Progress
 }
 
 // Evacuation says whether the groups have left a host in maintenance.

@@ -113,7 +113,7 @@ func (s *Host) Editor(a service.Actor) (catalog.Editor, error) {
 		Replica: replica, Keys: s.Keys, Now: s.Env.Now, Turn: s.Turn, Budget: s.Budget,
 		By: a.Name, ID: a.Proposal, Require: s.RequireVersion, AwaitLeader: s.AwaitLeader, Agents: s.AgentList,
 		Propose: func(ctx context.Context, id command.ID, p command.Proposal) error {
-			return s.Propose(ctx, p, service.Actor{Name: a.Name, Local: a.Local, Proposal: id})
+			return s.Propose(ctx, p, service.Actor{Name: a.Name, Local: a.Local, Proposal: id, Claim: a.Claim})
 		},
 	}, nil
 }

@@ -116,7 +116,7 @@ func Run(ctx context.Context, o Options) (r Report, err error) {
 		r.BackPromise = st.Promise.Planned
 	}
 	ordered = time.Now()
-	if err := api.Do(ctx, http.MethodPost, "/api/v1/switch", "", nil, nil); err != nil {
+	if err := api.SwitchTo(ctx, "", r.Drill.Leader); err != nil {
 		return r, err
 	}
 	back, err := w.successor(ctx, r.Switch.Term)

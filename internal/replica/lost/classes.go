@@ -73,7 +73,7 @@ var Classes = []Declaration{
 		"discovery scan", "discovery findings",
 	}},
 
-	{Continues, "The log's own bookkeeping.", []string{"docs", "applied", "state", "meta", "proposals", "sequence", "spool_marks", "confirmed time"}},
+	{Continues, "The log's own bookkeeping.", []string{"docs", "applied", "state", "meta", "proposals", "switchover", "sequence", "spool_marks", "confirmed time"}},
 	{Continues, "Alerts follow the next results.", []string{
 		"alert", "alert counters", "alert failures", "alert recovery", "route usage", "monitor waits", "event rule starts", "event rule tally",
 		"rejected accounts", "next end dates", "steady sender", "discovery notice", "backup state", "retention initialised",

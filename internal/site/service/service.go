@@ -78,6 +78,21 @@ type Actor struct {
 	Local bool
 	// Admin says that the built-in role admin asks.
 	Admin bool
+	// Floating says that the client is connected to a floating address. It must have its reply
+	// before the leadership moves.
+	Floating bool
+	// Claim is recorded with the change. It is nil without an idempotency key.
+	Claim *command.Claim
+	// Repeated says that the request has taken effect before, under that claim.
+	Repeated bool
+}
+
+// Releasing returns an actor whose change frees its key, because the request has had no effect.
+func (a Actor) Releasing() Actor {
+	if a.Claim != nil {
+		a.Claim = &command.Claim{Key: a.Claim.Key, Released: true}
+	}
+	return a
 }
 
 // OrderedRuns is the result of an order.
@@ -255,7 +270,7 @@ type Groups interface {
 	SetGroups(ctx context.Context, a Actor, list []futago.Group) error
 	DeleteGroup(ctx context.Context, a Actor, name string) error
 	// OperateGroup returns once the word is taken, and not when it has been followed.
-	OperateGroup(ctx context.Context, a Actor, name string, w futago.GroupWord) error
+	OperateGroup(ctx context.Context, a Actor, name string, w futago.GroupWord) (futago.Progress, error)
 	// GroupHosts are both managers' hosts, and then the nodes of pairs.
 	GroupHosts(ctx context.Context) ([]futago.GroupHostState, error)
 	OperateGroupHost(ctx context.Context, a Actor, h futago.MemberID, w futago.GroupHostWord) error
@@ -341,8 +356,16 @@ type Cluster interface {
 	// IssueJoinToken makes a one-time token for a member that joins through
 	// this manager.
 	IssueJoinToken(ctx context.Context, m futago.MemberID, ttl time.Duration) (string, error)
-	// SwitchLeader hands leadership to the other manager.
-	SwitchLeader(ctx context.Context, a Actor) error
+	// SwitchLeader hands leadership to a manager, or for "" to the other one. At a floating address
+	// it returns before the transfer.
+	SwitchLeader(ctx context.Context, a Actor, to futago.MemberID) (futago.Progress, error)
+	// Switchover returns the outcome of the switchover or drill that ends a term.
+	Switchover(ctx context.Context, term uint64, to futago.MemberID) (futago.Progress, error)
+	// Claimed returns the use of an idempotency key, or nil. With current, it first waits
+	// until this manager has all that the leader has confirmed.
+	Claimed(ctx context.Context, key command.ID, current bool) (*command.Claim, error)
+	// RecordClaim commits an actor's claim without any other change.
+	RecordClaim(ctx context.Context, a Actor) error
 	// Drill strikes the leader, a moment later, so that the other manager takes over.
 	// Force does it without full redundancy, too.
 	Drill(ctx context.Context, a Actor, kind futago.DrillKind, force bool) (futago.Drill, error)

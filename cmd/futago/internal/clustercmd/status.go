@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"net/http"
 	"strings"
 	"time"
 
@@ -147,7 +146,10 @@ func (c *StatusCmd) thirdVote(v futago.ThirdVoteStatus) string {
 
 func clock(d time.Duration) string { return fmt.Sprintf("%+.1fms", float64(d.Microseconds())/1000) }
 
-type SwitchCmd struct{ cli.InterruptionsFlag }
+type SwitchCmd struct {
+	cli.InterruptionsFlag
+	To string `help:"The manager that is to lead. Nothing changes if it already does. Default: the standby." enum:",a,b" default:"" placeholder:"a|b"`
+}
 
 // Run asks the leader to hand over.
 func (s *SwitchCmd) Run(e *cli.Env) error {
@@ -157,12 +159,21 @@ func (s *SwitchCmd) Run(e *cli.Env) error {
 	if err := cli.ConfirmInterruptions(e, nil); err != nil {
 		return err
 	}
-	return cli.Call(e, func(c *client.Client, out *struct{}) error {
-		if st, err := c.Status(e.Ctx); err == nil { // otherwise the switchover reports the cause
-			warnOfSkew(e, &st)
+	said := "Leadership was transferred; see futago status."
+	return cli.Call(e, func(c *client.Client, _ *struct{}) error {
+		st, err := c.Status(e.Ctx)
+		if err != nil {
+			return err
 		}
-		return c.Do(e.Ctx, http.MethodPost, "/api/v1/switch", cli.NewKey(), nil, nil)
-	}, func(t *aligned.Writer, _ struct{}) {
-		cli.Row(t, "Leadership was transferred; see futago status.")
-	})
+		to := cmp.Or(futago.MemberID(s.To), st.Leader.Peer())
+		if to == "" {
+			return futago.Errorf(futago.CodeUnavailable, "there is no leader").WithAction("see futago status for what is missing")
+		}
+		if to == st.Leader { // a leader of 0.8.0 would hand over all the same
+			said = "Manager " + s.To + " already leads."
+			return nil
+		}
+		warnOfSkew(e, &st)
+		return c.SwitchTo(e.Ctx, cli.NewKey(), to)
+	}, func(t *aligned.Writer, _ struct{}) { cli.Row(t, said) })
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/fact/operationfact"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/yamljson"
@@ -266,51 +266,43 @@ func (c *groupArg) operate(e *cli.Env, w futago.GroupWord, wait bool) error {
 const (
 	GroupLook = 500 * time.Millisecond // between two looks
 	// GroupPatience is for a group that no host can run: a host may come back in a moment.
-	GroupPatience = 15 * time.Second
+	GroupPatience = groupdef.Patience
 )
 
 // follow tells of each step until the word is followed, or cannot be.
 func (c *groupArg) follow(e *cli.Env, cl *client.Client, before futago.GroupState, w futago.GroupWord) error {
-	said, verb := before, w.Verb
+	said := before
+	order := groupdef.Order{Verb: w.Verb, Host: w.Host}
+	if c.Name != futago.ManagersGroup { // whose steps are terms
+		order.Step = before.Step + 1
+	}
 	began := time.Now()
-	waiting, started := began, began
+	phase, since := futago.GroupPhase(""), began
 	for {
 		g, err := c.status(e, cl)
+		if cli.LacksLeader(err) && time.Since(began) < GroupPatience && c.Name == futago.ManagersGroup { // its address is moving
+			time.Sleep(GroupLook)
+			continue
+		}
 		if err != nil {
 			return err
 		}
-		s, phase := &g.State, g.Whole()
+		s := &g.State
 		if s.Why != said.Why && s.Why != "" && (s.Step != said.Step || g.BuiltIn) { // once for each transition
 			said = *s
 			fmt.Fprintln(e.Err, cli.Printable(s.Why))
 		}
-		if phase != futago.GroupWaiting {
-			waiting = time.Now()
+		if g.Whole() != phase {
+			phase, since = g.Whole(), time.Now()
 		}
-		if phase != futago.GroupRunning {
-			started = time.Now()
+		if w.Verb == futago.GroupVerbMove && order.Host == "" && before.Host != "" {
+			order.Host = groupdef.PairOf(&g).Other(before.Host)
 		}
-		under := s.To != "" && s.Host != "" || s.Leaving
-		switch {
-		case verb == futago.GroupVerbStop && !s.Wanted && s.Host == "":
-			return e.Print(g, func(t *aligned.Writer) { cli.Row(t, fmt.Sprintf("Group %s is stopped.", c.Name)) })
-		case under && !fact.Is(g.ProblemFact, groupfact.StopBlocked):
-		case under, verb == futago.GroupVerbMove && s.Grant == before.Grant && s.Host != "", s.Awaits, phase == futago.GroupBroken, time.Since(waiting) > GroupPatience:
-			return futago.Errorf(futago.CodeConflict, "group %s is %s: %s", c.Name, phase, cmp.Or(g.Problem, s.Why)).WithAction("see futago groups show %s", c.Name)
-		case g.BuiltIn && verb == futago.GroupVerbMove && (s.Why == "" || s.Why == before.Why) && time.Since(began) < GroupPatience:
-			// The new leader records the switchover a moment after it leads.
-		case phase == futago.GroupRunning && verb != futago.GroupVerbStop:
-			if !reachedHost(w, before.Host, s.Host) {
-				return futago.Errorf(futago.CodeConflict, "group %s runs on host %s instead of %s: %s", c.Name, s.Host, groupdef.PairOf(&g).Other(s.Host), s.Why).WithAction("see futago groups why %s", c.Name)
-			}
-			if pending := unprovenMonitors(&g); len(pending) > 0 && time.Since(started) < GroupPatience {
-				break
-			} else if bad := groupdef.BadVerdict(&g); bad != nil {
-				return futago.Errorf(futago.CodeConflict, "group %s has started, but %s", c.Name, fact.Text(bad)).WithAction("see futago groups show %s", c.Name)
-			} else if len(pending) > 0 {
-				fmt.Fprintf(e.Err, "Warning: these monitors have not passed yet: %s. See futago groups show %s.\n", strings.Join(pending, ", "), c.Name)
-			}
-			return e.Print(g, func(t *aligned.Writer) { cli.Row(t, fmt.Sprintf("Group %s runs on host %s.", c.Name, s.Host)) })
+		p := order.Judge(&g, time.Since(since))
+		// A new leader records the switchover a moment after it leads.
+		unexplained := g.BuiltIn && w.Verb == futago.GroupVerbMove && (s.Why == "" || s.Why == before.Why) && time.Since(began) < GroupPatience
+		if p.Outcome != futago.OutcomeRunning && !unexplained {
+			return c.conclude(e, &g, p)
 		}
 		select {
 		case <-time.After(GroupLook):
@@ -320,26 +312,23 @@ func (c *groupArg) follow(e *cli.Env, cl *client.Client, before futago.GroupStat
 	}
 }
 
-// unprovenMonitors names the active monitors whose latest check on the group's host has not passed.
-func unprovenMonitors(g *futago.GroupStatus) (names []string) {
-	on, _ := g.There()
-	for _, m := range g.Monitors {
-		passed := slices.ContainsFunc(on.Monitors, func(c futago.CheckStatus) bool {
-			return c.Name == m.Name && c.State == futago.CheckOK && c.Detail == ""
-		})
-		if !passed && !g.BuiltIn && !slices.Contains(g.State.Paused, m.Name) {
-			names = append(names, m.Name)
+// conclude prints the outcome of an operation, or returns it as an error.
+func (c *groupArg) conclude(e *cli.Env, g *futago.GroupStatus, p futago.Progress) error {
+	switch {
+	case fact.Is(p.OutcomeFact, operationfact.GroupElsewhere):
+		return futago.Errorf(futago.CodeConflict, "%s", p.OutcomeReason).WithAction("see futago groups why %s", c.Name)
+	case p.Outcome != futago.OutcomeSucceeded:
+		return futago.Errorf(futago.CodeConflict, "%s", p.OutcomeReason).WithAction("see futago groups show %s", c.Name)
+	case p.OutcomeReason != "":
+		fmt.Fprintf(e.Err, "Warning: %s. See futago groups show %s.\n", p.OutcomeReason, c.Name)
+	}
+	return e.Print(g, func(t *aligned.Writer) {
+		if g.State.Host == "" {
+			cli.Row(t, fmt.Sprintf("Group %s is stopped.", c.Name))
+		} else {
+			cli.Row(t, fmt.Sprintf("Group %s runs on host %s.", c.Name, g.State.Host))
 		}
-	}
-	return append(names, groupdef.UnprovenCommands(&on.GroupOnHost)...)
-}
-
-// reachedHost reports whether a group is where an operation was to put it. After a failed start, it may run elsewhere.
-func reachedHost(w futago.GroupWord, before, now futago.MemberID) bool {
-	if w.Host != "" {
-		return now == w.Host
-	}
-	return w.Verb != futago.GroupVerbMove || now != before
+	})
 }
 
 type groupsSetCmd struct {

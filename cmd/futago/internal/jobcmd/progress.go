@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/site/operation"
 )
 
 // chronicle tells how a session goes on, a line for each thing that happens.
@@ -73,7 +74,8 @@ func leaveSession(e *cli.Env, id string) error {
 
 // failure says how an ended session has failed, or returns nil.
 func (c *chronicle) failure(whole *futago.SessionTree) error {
-	if whole.Status == futago.JobNormal {
+	p, _ := operation.OfSession(whole)
+	if p.Outcome == futago.OutcomeSucceeded {
 		return nil
 	}
 	return fmt.Errorf("session %s ended: %s%s", c.id, jobState(&whole.SessionJob), c.firstFailure(whole))

@@ -21,6 +21,9 @@ import (
 
 // StartDays starts a session for each requested day. Each waits for the one before.
 func (s Service) StartDays(ctx context.Context, a service.Actor, req batch.BusinessDays) (out batch.StartedDays, _ error) {
+	if first, repeated := service.FirstReply[batch.StartedDays](a); repeated {
+		return first, nil
+	}
 	r, err := s.request(a)
 	if err != nil {
 		return out, err
@@ -32,6 +35,9 @@ func (s Service) StartDays(ctx context.Context, a service.Actor, req batch.Busin
 	}
 	for i := 0; err == nil && i < len(proposals); i++ {
 		a.Proposal = proposals[i].ID
+		if i == len(proposals)-1 { // until then, a repetition must start the remaining days
+			a = service.Replying(a, out)
+		}
 		err = s.Propose(ctx, proposals[i], a)
 		if err != nil && i > 0 {
 			err = fmt.Errorf("only the days before %s were started: %w", proposals[i].Session.Day, err)
@@ -59,6 +65,9 @@ func (s Service) SessionUnit(ctx context.Context, id string) (futago.JobUnit, er
 
 // OperateSession commits an operation on a job session, and returns the session that continues.
 func (s Service) OperateSession(ctx context.Context, a service.Actor, op futago.JobOperation) (string, error) {
+	if first, repeated := service.FirstReply[string](a); repeated {
+		return first, nil
+	}
 	if err := s.checkBindingOperation(ctx, a, op); err != nil {
 		return "", err
 	}
@@ -76,7 +85,7 @@ func (s Service) OperateSession(ctx context.Context, a service.Actor, op futago.
 	case *command.OperateSession:
 		op.Session = next.Operation.Session
 	}
-	return op.Session, s.Propose(ctx, p, a)
+	return op.Session, s.Propose(ctx, p, service.Replying(a, op.Session))
 }
 
 func (s Service) Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error) {

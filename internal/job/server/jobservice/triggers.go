@@ -321,6 +321,9 @@ func (w *surroundings) skipped(start futago.JobStart, at time.Time) string {
 
 // ChangePlannedRun commits a change as a transition of the trigger, so it cannot race with the run's start.
 func (s Service) ChangePlannedRun(ctx context.Context, a service.Actor, name string, op batch.PlanOperation) (run futago.PlannedStart, _ error) {
+	if first, repeated := service.FirstReply[futago.PlannedStart](a); repeated {
+		return first, nil
+	}
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return run, err
@@ -360,7 +363,7 @@ func (s Service) ChangePlannedRun(ctx context.Context, a service.Actor, name str
 		return run, err
 	}
 	step.State.Step++
-	err = s.Propose(ctx, &command.StepTrigger{State: step.State, Reports: step.Reports, Facts: step.Facts}, a)
+	err = s.Propose(ctx, &command.StepTrigger{State: step.State, Reports: step.Reports, Facts: step.Facts}, service.Replying(a, run))
 	if futago.CodeOf(err) == futago.CodeConflict {
 		err = futago.Errorf(futago.CodeConflict, "the plan was not changed").Wrap(err).WithAction("check futago trigger plan, and try again")
 	}

@@ -109,6 +109,9 @@ func (s Service) WorkUnits(ctx context.Context, id string) (current futago.JobID
 
 // OperateWork retries, accepts or waives a piece of work.
 func (s Service) OperateWork(ctx context.Context, a service.Actor, id string, op work.WorkOperation) (out work.WorkOutcome, _ error) {
+	if first, repeated := service.FirstReply[work.WorkOutcome](a); repeated {
+		return first, nil
+	}
 	r, err := s.request(a)
 	switch {
 	case err != nil:
@@ -116,7 +119,10 @@ func (s Service) OperateWork(ctx context.Context, a service.Actor, id string, op
 	case op.Verb == work.VerbWaive && op.DryRun:
 		return s.Scheduler.Waive(ctx, r, id, op.Comment, &record.Batch{})
 	case op.Verb == work.VerbWaive:
-		err = s.WriteRecords(ctx, a, scheduler.WaiverSequence, func(b *record.Batch) (err error) {
+		if out, err = s.Scheduler.Waive(ctx, r, id, op.Comment, &record.Batch{}); err != nil {
+			return out, err
+		}
+		err = s.WriteRecords(ctx, service.Replying(a, out), scheduler.WaiverSequence, func(b *record.Batch) (err error) {
 			out, err = s.Scheduler.Waive(ctx, r, id, op.Comment, b)
 			return err
 		})
@@ -133,7 +139,7 @@ func (s Service) OperateWork(ctx context.Context, a service.Actor, id string, op
 	if err != nil || op.DryRun {
 		return out, err
 	}
-	err = s.Propose(ctx, p, a)
+	err = s.Propose(ctx, p, service.Replying(a, out))
 	term := s.Term()
 	if err == nil && op.AsIs && term != nil {
 		term.Triggers.ReviewChanges(ctx, out.Session)

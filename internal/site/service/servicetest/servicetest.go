@@ -30,6 +30,7 @@ import (
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/internal/site/service"
+	"github.com/futago/futago/raftfsm/command"
 )
 
 // All has the methods of every service.
@@ -251,3 +252,13 @@ func (Empty) TimeZone(context.Context) (sitezone.Zone, error) { return "", nil }
 func (Empty) DestinationStatus(context.Context) ([]destination.Status, error) { return nil, nil }
 
 func (Empty) ChannelStatus(context.Context) ([]alert.ChannelStatus, error) { return nil, nil }
+
+func (Empty) Claimed(context.Context, command.ID, bool) (*command.Claim, error) {
+	return nil, nil //nolint:nilnil // every key is free
+}
+
+func (Empty) RecordClaim(context.Context, service.Actor) error { return nil }
+
+func (Empty) Switchover(context.Context, uint64, futago.MemberID) (futago.Progress, error) {
+	return futago.Progress{}, errNone
+}

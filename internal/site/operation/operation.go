@@ -1,0 +1,70 @@
+// Package operation derives the outcomes of operations from the state, and names the paths that report them.
+// A path says all that is needed to judge its operation, so either manager can answer it.
+package operation
+
+import (
+	"fmt"
+	"net/url"
+	"strconv"
+
+	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/futago"
+)
+
+// The paths of outcomes.
+const (
+	SessionsPath    = "/api/v1/outcomes/sessions"
+	RunsPath        = "/api/v1/outcomes/runs/"
+	GroupsPath      = "/api/v1/outcomes/groups/"
+	SwitchesPath    = "/api/v1/outcomes/switches/"
+	MaintenancePath = "/api/v1/outcomes/maintenance/"
+)
+
+// The headers of a reply that has an outcome.
+const (
+	OutcomeHeader = "Futago-Outcome"
+	URLHeader     = "Futago-Outcome-Url"
+)
+
+// Succeeded is an operation that has left nothing to wait for.
+func Succeeded() futago.Progress { return futago.Progress{Outcome: futago.OutcomeSucceeded} }
+
+func running(path string) futago.Progress {
+	return futago.Progress{Outcome: futago.OutcomeRunning, OutcomeURL: path}
+}
+
+// Sessions is the start or repair of job sessions, which follow each other.
+func Sessions(ids ...string) futago.Progress {
+	if len(ids) == 0 {
+		return Succeeded()
+	}
+	return running(SessionsPath + "?" + url.Values{"id": ids}.Encode())
+}
+
+// Runs is the order of a batch of runs, or of one run.
+func Runs(name string) futago.Progress { return running(RunsPath + url.PathEscape(name)) }
+
+// Switchover is the end of a leadership term in favour of a manager.
+func Switchover(term uint64, to futago.MemberID) futago.Progress {
+	return running(fmt.Sprintf("%s%d?to=%s", SwitchesPath, term, to))
+}
+
+// Maintenance is the start of a host's maintenance.
+func Maintenance(host futago.MemberID) futago.Progress {
+	return running(MaintenancePath + url.PathEscape(string(host)))
+}
+
+// Group is the start, stop or move of a failover group.
+func Group(name string, o groupdef.Order) futago.Progress {
+	query := url.Values{"verb": {string(o.Verb)}, "step": {strconv.FormatUint(o.Step, 10)}}
+	if o.Host != "" {
+		query.Set("host", string(o.Host))
+	}
+	return running(GroupsPath + url.PathEscape(name) + "?" + query.Encode())
+}
+
+// Judged returns an operation with its current outcome.
+func Judged(op, outcome futago.Progress) futago.Progress {
+	outcome.OutcomeURL = op.OutcomeURL
+	return outcome
+}
