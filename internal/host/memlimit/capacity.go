@@ -5,6 +5,7 @@ import (
 	"math"
 	"os"
 	"runtime/debug"
+	"runtime/metrics"
 	"strconv"
 	"strings"
 	"sync"
@@ -36,4 +37,11 @@ func readResourceLimits(root fs.FS) int64 {
 		}
 	}
 	return least
+}
+
+// HasRoom reports whether the live heap can grow by some bytes without continuous collection.
+func HasRoom(bytes int64) bool {
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(live)
+	return int64(live[0].Value.Uint64())+bytes <= Capacity()/8*5
 }

@@ -58,6 +58,11 @@ func (r *reservation) raise(total float64) error {
 	if more <= 0 {
 		return nil
 	}
+	// The largest queries need more than a request can reserve, so they depend on what else is in memory.
+	isLarge := r.budget != nil && int64(total) > r.limit/4
+	if isLarge && !memlimit.HasRoom(int64(total)) {
+		return errTooLarge(r.limit / 4)
+	}
 	if r.used.Add(more) > r.limit || r.budget != nil && !r.budget(int64(total)) {
 		r.used.Add(-more)
 		return futago.Errorf(futago.CodeUnavailable, "other queries are using the memory that this one needs").WithAction("try again")

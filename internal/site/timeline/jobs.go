@@ -78,6 +78,9 @@ func (b *builder) readRuns(ctx context.Context) (err error) {
 		return err
 	}
 	return b.pages(func() (bool, error) {
+		if err := b.skipWideJobs(ctx, &q); err != nil {
+			return false, err
+		}
 		page, err := b.Runs(ctx, q)
 		for i := range page.Runs {
 			r := &page.Runs[i]
@@ -92,6 +95,29 @@ func (b *builder) readRuns(ctx context.Context) (err error) {
 		q.Before, q.Limit = page.Next, futago.MaxPage
 		return page.Next != 0, err
 	}, Job)
+}
+
+// skipWideJobs moves a cursor past the next jobs with many runs, if their sessions stand for them. It reads one run of each.
+func (b *builder) skipWideJobs(ctx context.Context, q *futago.RunQuery) error {
+	const wide, maxSkips = 20, 200
+	if b.Sessions == nil || b.members != nil {
+		return nil
+	}
+	for range maxSkips {
+		page, err := b.Runs(ctx, futago.RunQuery{Before: q.Before, Limit: 1})
+		if err != nil || len(page.Runs) == 0 {
+			return err
+		}
+		r := &page.Runs[0]
+		isOfOneEntry := r.Batch.First > 0 && r.Batch.First/futago.RunsPerEntry == r.ID/futago.RunsPerEntry
+		isWideJob := r.Batch.Order.Session != "" && isOfOneEntry && r.ID-r.Batch.First >= wide
+		if !isWideJob || r.Batch.OrderedAt.Before(b.floor) {
+			return nil
+		}
+		q.Before = r.Batch.First
+	}
+	q.Limit = 1 // more of them probably follow
+	return nil
 }
 
 // runsBefore returns a cursor that skips the runs after the period. IDs rise with time.

@@ -289,3 +289,29 @@ func TestRetryNamesItsOperator(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestRunsOfWideJobsAreNotRead(t *testing.T) {
+	const jobs, width = 50, 300
+	at := site().Now.Add(-time.Minute)
+	runs := []futago.Run{{ID: 1, Name: "by hand", Batch: futago.RunBatch{OrderedAt: at, First: 1}}}
+	for job := range uint64(jobs) {
+		batch := futago.RunBatch{OrderedAt: at, First: futago.RunID(job+1, 0), Order: futago.RunOrder{Session: "s"}}
+		for i := range uint64(width) {
+			runs = append(runs, futago.Run{ID: batch.First + i, Batch: batch})
+		}
+	}
+	s, count := withRuns(site(), runs), 0
+	all := s.Runs
+	s.Runs = func(ctx context.Context, q futago.RunQuery) (futago.RunPage, error) {
+		page, err := all(ctx, q)
+		count += len(page.Runs)
+		return page, err
+	}
+	s.Sessions = func(context.Context, futago.SessionQuery) (futago.SessionPage, error) {
+		return futago.SessionPage{}, nil
+	}
+	page := read(t, s, Query{})
+	if !slices.ContainsFunc(page.Entries, func(e Entry) bool { return e.Run == "by hand" }) || count > 2*jobs {
+		t.Errorf("got %+v from %d runs", page.Entries, count)
+	}
+}
