@@ -193,6 +193,7 @@ func (c *console) askBeforeResolving(w http.ResponseWriter, r *http.Request, ids
 		return nil
 	}
 	list, err := reader.AlertWork(r.Context(), ids)
+	list = slices.DeleteFunc(list, func(w work.UnfinishedWork) bool { return w.EveryRun }) // their alerts stay open
 	if len(list) == 0 || err != nil {
 		return err
 	}

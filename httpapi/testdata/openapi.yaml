@@ -1521,6 +1521,9 @@ components:
           type:
             - array
             - "null"
+        all:
+          description: It selects every alert. Required without a selector, unless it is temporary.
+          type: boolean
         author:
           description: "Who asked for it. Default: the user who created it."
           type: string
@@ -2473,7 +2476,7 @@ components:
           description: Free text for people.
           type: string
         details:
-          description: Events also carry their sender's address, the names of MIBs and later repeats.
+          description: Events also carry their sender's address, the names of MIBs and later repeats. Default true for a new destination.
           type: boolean
         insecure:
           description: Accept any certificate, and old protocol versions and ciphers.
@@ -3497,7 +3500,11 @@ components:
             - incident
             - work
             - days
+            - backlog
           type: string
+        needs_force:
+          description: A change that may have overlooked it is refused without force.
+          type: boolean
         of:
           $ref: "#/components/schemas/EffectObject"
           description: The object whose change or removal ends it.
@@ -3964,7 +3971,7 @@ components:
           description: Raise nothing, and hide the event from later rules of the set.
           type: boolean
         key:
-          description: "A template. Default: the capture named key, or a trap's ifIndex."
+          description: "A template. Default: the capture named key, or a trap's ifIndex. For a trap, an empty one means the whole device."
           type: string
         message:
           description: "A template. Default: the event's text."
@@ -4488,6 +4495,9 @@ components:
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
           x-futago-format: duration
+        unfenced:
+          description: Accept that a virtual host without a fence device may use the shared disk after a pause.
+          type: boolean
       required:
         - name
         - resources
@@ -5269,6 +5279,9 @@ components:
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
           x-futago-format: duration
+        unfenced:
+          description: Accept that a virtual host without a fence device may use the shared disk after a pause.
+          type: boolean
       required:
         - state
         - name
@@ -31357,6 +31370,22 @@ paths:
       description: The reply to the operation names this path in outcome_url. Requires the role viewer.
       operationId: get-group-outcome
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
         - in: path
           name: name
           required: true
@@ -31441,6 +31470,22 @@ paths:
       description: The reply to the operation names this path in outcome_url. Requires the role viewer.
       operationId: get-maintenance-outcome
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
         - description: a, b or a node of a pair.
           in: path
           name: member
@@ -31497,6 +31542,22 @@ paths:
       description: The reply to the operation names this path in outcome_url. Requires the role viewer.
       operationId: get-runs-outcome
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
         - description: A batch, or one run.
           in: path
           name: name
@@ -31554,6 +31615,22 @@ paths:
       description: The reply to the operation names this path in outcome_url. Requires the role viewer.
       operationId: get-sessions-outcome
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
         - description: A session. Repeat it for sessions that follow each other.
           explode: true
           in: query
@@ -31616,6 +31693,22 @@ paths:
       description: The reply to the operation names this path in outcome_url. Requires the role viewer.
       operationId: get-switch-outcome
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
         - description: The term that the operation ends.
           in: path
           name: term

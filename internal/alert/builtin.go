@@ -60,6 +60,7 @@ var BuiltIn = []string{
 	"job-unknown",
 	"job-waiting",
 	"migration-failed",
+	"monitor-faulty",
 	"no-quorum",
 	"oidc-failing",
 	"out-of-memory",

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/origin"
@@ -145,6 +147,7 @@ type Silence struct {
 	Comment string `json:"comment,omitempty"`
 	Author  string `json:"author,omitzero" doc:"Who asked for it. Default: the user who created it."`
 	Selector
+	All     bool      `json:"all,omitzero" since:"9" doc:"It selects every alert. Required without a selector, unless it is temporary."`
 	Subject *Subject  `json:"subject,omitempty" doc:"Only exactly this subject."`
 	From    time.Time `json:"from,omitzero"`
 	Until   time.Time `json:"until,omitzero"`
@@ -152,11 +155,23 @@ type Silence struct {
 	Temporary bool `json:"temporary,omitzero" doc:"It is operating state: export leaves it out, and apply does not prune it."`
 }
 
-// SelectsAllByMistake reports whether a silence, as it was written, has selectors and all of them are empty.
-func (s *Silence) SelectsAllByMistake() bool {
-	given := s.On != nil || s.Alerts != nil || s.Priorities != nil || s.Keys != nil || s.Units != nil || s.Variables != nil || s.Labels != nil
+// selectsAll reports whether no field narrows the alerts that the silence covers.
+func (s *Silence) selectsAll() bool {
 	entries := len(s.On) + len(s.Alerts) + len(s.Priorities) + len(s.Keys) + len(s.Units) + len(s.Variables) + len(s.Labels)
-	return given && entries == 0 && s.Subject == nil
+	return entries == 0 && s.Subject == nil
+}
+
+// hasEmptySelector reports whether a silence, as it was written, has a selector without entries.
+func (s *Silence) hasEmptySelector() bool {
+	return s.selectsAll() && (s.On != nil || s.Alerts != nil || s.Priorities != nil || s.Keys != nil || s.Units != nil || s.Variables != nil || s.Labels != nil)
+}
+
+// faults leaves out a temporary silence, whose command or form asks for that word itself, also before cluster version 9.
+func (s *Silence) faults() []string {
+	if !s.selectsAll() || s.All || s.Temporary || len(s.Except) > 0 {
+		return nil
+	}
+	return []string{fact.Text(inputfact.SelectsEverything.New())}
 }
 
 // Silences declares silences and maintenance windows.
@@ -172,9 +187,14 @@ var Silences = resource.Declare(resource.Declaration[Silence]{
 			return invalidf("a silence needs until or calendar")
 		case !s.Until.IsZero() && !s.Until.After(s.From):
 			return invalidf("until: must be later than from")
+		case s.All && !s.selectsAll():
+			return inputfact.AllWithSelector.Error(futago.CodeInvalid)
+		case s.Temporary && s.hasEmptySelector() && !s.All:
+			return inputfact.SelectsEverything.Error(futago.CodeInvalid)
 		}
 		return s.validate()
 	},
+	Faults:     (*Silence).faults,
 	Complete:   func(next, old *Silence, by string) { next.Author = cmp.Or(next.Author, old.Author, by) },
 	Estimate:   func(s *Silence) resource.Cost { return resource.Cost{AlertSteps: s.comparisons()} },
 	Ended:      func(s *Silence, now time.Time) bool { return !s.Until.IsZero() && !now.Before(s.Until) },

@@ -29,3 +29,15 @@ func (a *Alert) sentSince(cause *Alert) bool {
 func (s *State) outdates(a *Alert, sent string) bool {
 	return a.Source == FromRule && a.Event != 0 && a.Open() && a.Message != sent
 }
+
+// followsLull reports whether a signal's event is the first after its [Signal.AgainAfter].
+func (a *Alert) followsLull(now time.Time, sig Signal) bool {
+	return sig.AgainAfter > 0 && !a.EventAt.IsZero() && now.Sub(a.EventAt) >= sig.AgainAfter
+}
+
+func (s *State) endAckAfterLull(a *Alert, now time.Time) {
+	if a.Ack != nil {
+		a.Ack = nil
+		s.log(a, now, "the acknowledgement ended because the problem was gone and has returned")
+	}
+}

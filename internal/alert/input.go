@@ -28,6 +28,8 @@ type Signal struct {
 	FirstSeen time.Time
 	// Expire resolves the alert after this long without another signal.
 	Expire time.Duration
+	// AgainAfter makes an event a further occurrence if its alert has had none for this long. That ends an acknowledgement.
+	AgainAfter time.Duration
 	// Exceeded, Exact and Degraded are stored in the alert; see [Alert].
 	Exceeded []string
 	Exact    bool

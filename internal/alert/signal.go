@@ -55,6 +55,10 @@ func (s *State) signal(now time.Time, sig Signal) {
 	if a != nil && sig.Renews {
 		again = s.renew(a, now) || again
 	}
+	if a != nil && a.followsLull(now, sig) {
+		again = true
+		s.endAckAfterLull(a, now)
+	}
 	c := s.changeOf(a, sig, again)
 	if a != nil {
 		a.noteFinding(now, sig, c)

@@ -30,6 +30,8 @@ type Group struct {
 	// Lease is how long its host may be out of contact before it stops the group: 2s to 10m.
 	// The timing profile's lease is the default and the minimum.
 	Lease Duration `json:"lease,omitzero"`
+	// Unfenced accepts that a virtual host without a fence device may use a shared disk after a pause.
+	Unfenced bool `json:"unfenced,omitzero" since:"9"`
 
 	Resources []GroupResource `json:"resources"`
 	Monitors  []GroupMonitor  `json:"monitors,omitempty"`

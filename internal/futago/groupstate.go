@@ -163,6 +163,8 @@ type GroupReport struct {
 	Leaving bool `json:"leaving,omitempty"`
 	// Surveys means that the host answers [GroupOrder.Survey].
 	Surveys bool `json:"surveys,omitempty"`
+	// Virtual means that the host is a virtual machine, which cannot see that it is paused.
+	Virtual bool `json:"virtual,omitzero"`
 	// Stops has the latest [GroupOrder.Stopped] of each stopped group, also after a reboot.
 	Stops map[string]time.Time `json:"stops,omitempty"`
 	// Director is the state of the host's virtual services, in an internal format.

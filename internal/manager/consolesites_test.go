@@ -256,9 +256,7 @@ func TestConsoleRepairsFromAnAlert(t *testing.T) {
 	}
 	fail("2026-12-01")
 	c.Inspect("job-alert")
-	c.Menu("#alert-form", "button", "Resolve")
-	c.See("#confirm", "gives up unfinished work (1)")
-	c.Click("#confirm button", "Yes")
+	c.admin.do(200, "POST", "work/load/operate", `{"verb":"waive"}`)
 	done()
 	fail("2026-12-02")
 	c.Menu("#owed", "summary", "Accept")

@@ -258,5 +258,24 @@ func (s groupService) stepOn(ctx context.Context, a *service.Actor, next func(co
 }
 
 func (s groupService) SetGroups(ctx context.Context, a service.Actor, list []futago.Group) error {
-	return serve.SetObjects(ctx, s.Host, a, kinds.Groups, serve.Given(list...))
+	virtual, err := s.virtualHosts(ctx, list)
+	if err != nil {
+		return err
+	}
+	return serve.SetObjects(ctx, s.Host, a, kinds.Groups, func(ctx context.Context) ([]futago.Group, error) {
+		replica, err := s.Env.Replica()
+		if err != nil {
+			return nil, err
+		}
+		return list, kinds.CheckFenced(ctx, replica.Records(), list, virtual)
+	})
+}
+
+// virtualHosts returns the hosts that have reported that they are virtual machines. It asks only if a group has a shared disk.
+func (s groupService) virtualHosts(ctx context.Context, list []futago.Group) ([]futago.MemberID, error) {
+	if !slices.ContainsFunc(list, func(g futago.Group) bool { return groupdef.SharedDisk(&g) != "" && !g.Unfenced }) {
+		return nil, nil
+	}
+	heard, err := s.m.groupReports(ctx)
+	return heard.Virtual, err
 }

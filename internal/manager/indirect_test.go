@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -72,8 +71,6 @@ func checkIndirectAccess(t *testing.T, admin remote) {
 
 	for _, c := range []remote{desk, watcher} {
 		c.do(403, "POST", "work/web-deploy/operate", `{"verb":"waive"}`)
-		c.do(403, "POST", "alerts/operations", operation("resolve", own))
-		c.do(403, "POST", "/alerts", url.Values{"verb": {"resolve"}, "alert": {own}, "confirmed": {"1"}, "key": {newKey()}}.Encode(), "Content-Type", formType)
 	}
 	both.do(403, "POST", "alerts/operations", operation("resolve", own+","+foreign))
 	admin.await("work?unit=web-deploy", "failed")
@@ -85,11 +82,10 @@ func checkIndirectAccess(t *testing.T, admin remote) {
 	// This work has failed on a node outside the limits. Then its unit has moved inside.
 	admin.do(200, "PUT", "nodes/n3", `{"id":"n3","platform":"linux"}`)
 	admin.do(200, "PUT", "jobs/web-moved", failingUnit("web-moved", "n3"))
-	moved := admin.fail("web-moved")
+	admin.fail("web-moved")
 	inside := failingUnit("web-moved", "n1")
 	admin.do(200, "PUT", "jobs/web-moved", inside)
 	team.do(403, "POST", "work/web-moved/operate", `{"verb":"waive"}`)
-	team.do(403, "POST", "alerts/operations", operation("resolve", moved))
 	team.do(403, "DELETE", "jobs/web-moved", "")
 	team.do(403, "PUT", "jobs/web-moved", strings.Replace(inside, `"id":"j"`, `"id":"other"`, 1))
 	team.do(200, "PUT", "jobs/web-moved", strings.Replace(inside, "exit 9", "exit 0", 1))

@@ -82,8 +82,7 @@ type Manager struct {
 	space         spaceState
 	editing       chan struct{} // held during a change of configuration
 	dangling      catalog.Dangling
-	inverted      catalog.InvertedLimits
-	idleRules     catalog.IdleRules
+	faults        catalog.Faults
 	listedTargets catalog.ListedTargets
 	jobMistakes   catalog.JobMistakes
 	origins       catalog.DoubtfulOrigins

@@ -91,8 +91,7 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 		return
 	}
 	clusterfact.AdviseText(st, m.dangling.Report(ctx, s.replica)...)
-	m.inverted.Report(ctx, s.replica, st)
-	m.idleRules.Report(ctx, s.replica, st)
+	m.faults.Report(ctx, s.replica, st)
 	m.listedTargets.Report(ctx, s.replica, st)
 	m.jobMistakes.Report(ctx, s.replica, st)
 	m.origins.Report(ctx, s.replica, st)

@@ -2,7 +2,9 @@ package monitoring
 
 import (
 	"cmp"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago/internal/resource"
 )
@@ -13,7 +15,6 @@ var _ = declare(Type{
 	Slow:             true,
 	DecodesText:      true,
 	validate:         func(c *Check) error { return c.Command.validate() },
-	warning:          func(c *Check) string { return c.Command.warning() },
 	foreignTemplates: true,
 	quotes:           true,
 })
@@ -32,14 +33,25 @@ func (c *Command) validate() error {
 		require(!c.Delta || c.Format == "values" || c.printsNumber(), "delta: needs format: values or number"))
 }
 
-// warning points out a shell operator, which the program would get as an argument and may ignore.
-func (c *Command) warning() string {
-	for _, operator := range []string{"|", "||", "&&", ">", "2>&1"} {
-		if slices.Contains(c.Run, operator) {
-			return "run has no shell, so " + operator + " is only an argument; use [sh, -c, COMMAND]"
+func (c *Command) printsNumber() bool { return c != nil && c.Format == "number" }
+
+var (
+	shellOperators = []string{"|", "||", "&&", ">", ">>"}
+	// operatorReaders are the programs that give such arguments a meaning themselves.
+	operatorReaders = []string{"ssh", "expr", "test", "["}
+)
+
+// shellOperator returns an argument that only a shell would act on, or "". The program would get it, and may ignore it.
+// One that no command or file follows is the value of an option, as in cut -d '|' -f 1.
+func (c *Command) shellOperator() string {
+	if c == nil || len(c.Run) == 0 || slices.Contains(operatorReaders, path.Base(c.Run[0])) {
+		return ""
+	}
+	for i, word := range c.Run {
+		hasOperand := i+1 < len(c.Run) && !strings.HasPrefix(c.Run[i+1], "-")
+		if word == "2>&1" || hasOperand && slices.Contains(shellOperators, word) {
+			return word
 		}
 	}
 	return ""
 }
-
-func (c *Command) printsNumber() bool { return c != nil && c.Format == "number" }

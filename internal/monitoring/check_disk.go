@@ -24,8 +24,8 @@ var _ = declare(Type{
 // Disk measures file systems.
 type Disk struct {
 	Path  string `json:"path,omitempty" vars:"text" doc:"Default: discover all local file systems."`
-	Tmp   *bool  `json:"tmp,omitzero" nullable:"false" doc:"Measure a tmpfs at /tmp. Default true."`
-	Pools *bool  `json:"pools,omitzero" nullable:"false" doc:"Measure the capacity of each ZFS pool. Default true."`
+	Tmp   *bool  `json:"tmp,omitzero" nullable:"false" unset:"true" doc:"Measure a tmpfs at /tmp. Default true."`
+	Pools *bool  `json:"pools,omitzero" nullable:"false" unset:"true" doc:"Measure the capacity of each ZFS pool. Default true."`
 }
 
 func (d *Disk) validate() error {

@@ -83,7 +83,7 @@ type SNMP struct {
 
 	Links     string  `json:"links,omitzero" enum:"all,important" doc:"For table interfaces: the ports whose lost link raises an alert. Default: all that have been up."`
 	Important Pattern `json:"important,omitzero" doc:"Makes the ports important whose name or description matches."`
-	AllStates *bool   `json:"all_states,omitzero" nullable:"false" doc:"For table sensors: read summary states, self-tests, and the states of parts that a MIB enumerates. Default true."`
+	AllStates *bool   `json:"all_states,omitzero" nullable:"false" unset:"true" doc:"For table sensors: read summary states, self-tests, and the states of parts that a MIB enumerates. Default true."`
 }
 
 // SensorMetrics are the values that a device's sensor may have.

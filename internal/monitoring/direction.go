@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 )
 
 // sharedRunsOut is [Type.runsOut] for the metrics that mean the same in each type of check.
@@ -46,14 +45,6 @@ func (m *Monitor) InferDirections() (metrics []string) {
 	return slices.Compact(metrics)
 }
 
-func (m *Monitor) infer() string {
-	metrics := m.InferDirections()
-	if len(metrics) == 0 {
-		return ""
-	}
-	return "low values of " + strings.Join(metrics, ", ") + " are the problem, so below is set; write below: false for upper limits"
-}
-
 // Directed returns a copy on which [Monitor.InferDirections] has been called.
 func (m *Monitor) Directed() Monitor {
 	c := *m
@@ -66,17 +57,17 @@ func (m *Monitor) Directed() Monitor {
 	return c
 }
 
-// swappedLimits warns of limits that only their order makes upper ones, against their metric.
-func (m *Monitor) swappedLimits() string {
+// invertedMetrics returns the metrics whose low values are the problem, and whose limits are upper ones without saying so.
+func (m *Monitor) invertedMetrics() (metrics []string) {
 	kind := m.Type()
 	for _, all := range m.allThresholds() {
-		for _, metric := range slices.Sorted(maps.Keys(all)) {
-			t := all[metric]
-			onlyByOrder := t.Below == nil && t.Low == (LowLimits{}) && t.statesDirection()
-			if kind.LowIsBad(metric) && onlyByOrder {
-				return "the limits of " + metric + " rise, so low values raise no alert; swap them, or write below: false"
+		for metric, t := range all {
+			saysSo := t.Below != nil || t.Low != (LowLimits{})
+			if kind.LowIsBad(metric) && !t.empty() && !saysSo {
+				metrics = append(metrics, metric)
 			}
 		}
 	}
-	return ""
+	slices.Sort(metrics)
+	return slices.Compact(metrics)
 }

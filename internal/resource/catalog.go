@@ -178,7 +178,6 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 		if before[name], err = c.Reader.Get(ctx, info.Class, name); err != nil {
 			return nil, out, err
 		}
-		submitted := doc
 		if doc, err = c.planOne(ctx, k, doc, before[name], change, patterns); err != nil {
 			return nil, out, fmt.Errorf("%s %q: %w", info.Name, name, err)
 		}
@@ -197,10 +196,6 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 			added++
 		} else if !active && before[name] == nil {
 			out.Notes = append(out.Notes, fmt.Sprintf("%s %q has already ended", info.Name, name))
-		}
-		inferred := k.JSON().inferred(submitted)
-		if inferred != "" && !bytes.Equal(before[name], doc) {
-			out.Notes = append(out.Notes, fmt.Sprintf("%s %q: %s", info.Name, name, inferred))
 		}
 		mistake := cmp.Or(k.JSON().warning(doc), k.JSON().idle(ctx, c, doc))
 		for _, warning := range []string{mistake, k.JSON().disruption(ctx, c.Reader, before[name], doc)} {
@@ -259,6 +254,9 @@ func (c Catalog) planOne(ctx context.Context, k Kind, doc, old json.RawMessage, 
 	}
 	doc, err = k.JSON().complete(doc, old, change.By)
 	if err != nil {
+		return nil, err
+	}
+	if err := k.JSON().checkFaults(old, doc); err != nil {
 		return nil, err
 	}
 	return doc, k.JSON().check(ctx, c.Reader, old, doc)

@@ -23,10 +23,10 @@ type JSON interface {
 	// Mask returns an object with its secrets masked, except those that only OwnRoutes know.
 	Mask(doc json.RawMessage) (json.RawMessage, error)
 
+	checkFaults(old, next json.RawMessage) error
 	checkPatterns(doc, stored json.RawMessage, used *PatternBudget) error
 	counts(doc json.RawMessage, now time.Time) bool
 	warning(doc json.RawMessage) string
-	inferred(submitted json.RawMessage) string
 	disruption(ctx context.Context, r record.Reader, old, next json.RawMessage) string
 	idle(ctx context.Context, c Catalog, doc json.RawMessage) string
 	prepare(doc, stored json.RawMessage, x vault) (json.RawMessage, error)
@@ -151,14 +151,6 @@ func (d typed[T]) idle(ctx context.Context, c Catalog, doc json.RawMessage) stri
 		return ""
 	}
 	return d.Idle(ctx, c, &v)
-}
-
-func (d typed[T]) inferred(submitted json.RawMessage) string {
-	var v T
-	if d.Infer == nil || json.Unmarshal(submitted, &v) != nil {
-		return ""
-	}
-	return d.Infer(&v)
 }
 
 func (d typed[T]) disruption(ctx context.Context, r record.Reader, old, next json.RawMessage) string {

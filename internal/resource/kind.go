@@ -110,8 +110,8 @@ func (i Info) RoleFor(docs ...json.RawMessage) futago.Role {
 // All functions are optional.
 type Declaration[T any] struct {
 	Info
-	// Infer fills in what the author has left open, before Validate. It returns a note about that, or "".
-	Infer func(*T) string
+	// Infer fills in what the author has left open, before Validate.
+	Infer func(*T)
 	// Validate checks one object, with its secrets in plain text.
 	Validate func(*T) error
 	// Complete fills in what the cluster records about an object.
@@ -136,7 +136,10 @@ type Declaration[T any] struct {
 	Patterns func(*T) []string
 	// Ended reports whether an object has no further effect. It does not count towards Limit.
 	Ended func(v *T, now time.Time) bool
-	// Warn returns a warning about an object that is valid but probably mistaken, or "".
+	// Faults says why a valid object can never do its job, each with the line to write. A write that introduces
+	// one is refused. A stored object with one still loads and can be edited, and the status names it.
+	Faults func(*T) []string
+	// Warn returns a note about an object that works, but perhaps not as its author expects, or "".
 	Warn func(*T) string
 	// Disrupts says what replacing an object interrupts, or returns "".
 	Disrupts func(ctx context.Context, r record.Reader, old, next *T) string

@@ -318,8 +318,9 @@
       const everything =
         plural === "silences" &&
         !name &&
-        !["on", "alerts", "priorities", "keys", "units", "variables", "subject"].some((k) => value[k]);
+        !["on", "alerts", "priorities", "keys", "units", "variables", "labels", "subject"].some((k) => value[k]);
       if (everything && !(await ui.confirm(t("Silence every alert of every node?")))) return page.report();
+      if (everything) value.all = true;
       const variablesOf = (object) => JSON.stringify(object).match(/\{\{node\.[^}]*\}\}/g) ?? [];
       const losesVariable = shared.length && variablesOf(stored.reply).some((v) => !variablesOf(value).includes(v));
       if (losesVariable && !(await ui.confirm(t("Use the same value for every node?"), shared))) return page.report();

@@ -115,7 +115,7 @@ const buildForm = (() => {
   function scalar(f, value, context) {
     let input,
       edited = false;
-    if (f.type === "boolean") input = h("input", { type: "checkbox", checked: value === true });
+    if (f.type === "boolean") input = h("input", { type: "checkbox", checked: (value ?? f.is_on) === true });
     else if (f.choices) input = select(f.choices, value, f.required ? t("Choose…") : "–");
     else if (f.multiline || String(value).includes("\n")) input = h("textarea", { rows: 3, value: value ?? "" });
     else

@@ -185,8 +185,9 @@
       isNew = { "If-None-Match": "*" };
     await ui.api("PUT", objectPath("calendars", name), calendar, isNew);
     const comment = [calendar.description, f.comment.value].filter(Boolean).join(": ");
+    const all = !Object.values(selector).some((x) => x && Object.keys(x).length) || undefined;
     const { warning } = await ui
-      .api("PUT", objectPath("silences", name), { name, ...selector, comment, calendar: name }, isNew)
+      .api("PUT", objectPath("silences", name), { name, ...selector, all, comment, calendar: name }, isNew)
       .catch(async (e) => {
         await removeCalendar(name);
         throw e;

@@ -146,11 +146,6 @@ func (v limited) OperateAlerts(ctx context.Context, a service.Actor, op alert.Op
 			return err
 		}
 	}
-	if op.Action == alert.ActionResolve {
-		if err := v.jobs.MayResolve(ctx, op.IDs); err != nil {
-			return err
-		}
-	}
 	return v.next.OperateAlerts(ctx, a, op)
 }
 

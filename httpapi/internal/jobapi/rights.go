@@ -30,15 +30,6 @@ func (r Rights) MayStart(ctx context.Context, unit futago.JobID) error {
 	return limits.CheckStored(ctx, unit)
 }
 
-// MayResolve refuses alerts that stand for work which the account could not waive.
-func (r Rights) MayResolve(ctx context.Context, alerts []uint64) error {
-	list, err := r.All.AlertWork(ctx, alerts)
-	if err != nil {
-		return err
-	}
-	return r.mayWaive(ctx, list)
-}
-
 // MayRedefine refuses a definition that drops owed jobs of work which the account could not waive.
 // next is nil for the removal of the unit.
 func (r Rights) MayRedefine(ctx context.Context, unit futago.JobID, next *futago.JobUnit) error {

@@ -65,6 +65,7 @@ name: shop
 pair: vms
 hosts: [p1]
 stop_within: 2m
+unfenced: true
 resources: [{name: vm, vm: {domain: g, uri: %q}}]
 monitors: [{name: web, target: vm, guest_probe: {guests: [g], probes: [httpd]}}]`, uri))
 	s.shows(`g +running .*p1 .* httpd +process +loaded`, "probe", "list", "g")

@@ -37,8 +37,8 @@ func TestNewField(t *testing.T) {
 	old, current := release.Build(t, release.Latest.Source(t), "futago", ""), withNewField(t)
 	s := newSite(t, old)
 	s.write("calendar.yaml", "{name: always, time_zone: UTC, rules: [{}]}")
-	s.write("plain.yaml", "{name: plain, calendar: always}")
-	s.write("gated.yaml", "{name: gated, calendar: always, ticket: CHG-4711}")
+	s.write("plain.yaml", "{name: plain, alerts: ['*'], calendar: always}")
+	s.write("gated.yaml", "{name: gated, alerts: ['*'], calendar: always, ticket: CHG-4711}")
 	s.run(old, "calendar set calendar.yaml --dir a")
 	s.restart("b", current)
 	for _, leader := range []string{"a", "b"} {

@@ -34,7 +34,7 @@ func TestRollingUpgrade(t *testing.T) {
 	s.until("load-0", old, "events --limit 1000 --dir a")
 	backedUp := s.traps("a")
 	s.write("calendar.yaml", "{name: always, time_zone: UTC, rules: [{}]}")
-	s.write("silence.yaml", "{name: quiet, calendar: always}")
+	s.write("silence.yaml", "{name: quiet, alerts: ['*'], calendar: always}")
 	s.write("channel.yaml", "{name: stored, webhook: {url: 'http://127.0.0.1:9/'}}")
 	s.run(old, "channel set channel.yaml --dir a")
 	s.write("passphrase", "correct horse battery")

@@ -107,11 +107,12 @@ func TestWarnings(t *testing.T) {
 		`event: {severity: err}, clear: {severity: info}`:                                     "never raise",
 		`event: {trap: linkDown}, clear: {trap: linkDown}`:                                    "never raise",
 		`event: {pattern: 'gw \d+ (unreachable|down)'}, clear: {pattern: reachable}`:          "some of its events",
-		`event: {pattern: 'slot (?P<key>\d+) down'}, clear: {pattern: 'slot (\d+) up'}`:       "not named key",
+		`event: {pattern: 'slot (?P<key>\d+) down'}, clear: {pattern: 'slot (\d+) up'}`:       "",
 		`event: {pattern: 'slot (?P<key>\S+) down'}, clear: {pattern: 'slot (\d+)/(\d+) up'}`: "all keys",
 		`event: {pattern: '(?P<key>left|right) down'}, clear: {pattern: '(left|right) up'}`:   "all keys",
 		`event: {pattern: 'slot (?P<slot>\d+) down'}, expire: 1h`:                             "share one alert",
-		`event: {severity: err}`: "only a person",
+		`event: {severity: err}`: "",
+		`event: {pattern: 'slot (\d+) failed'}, clear: {pattern: 'slot (\d+) ok'}`:   "not the key",
 		`event: {pattern: 'fan \d+ bad'}, clear: {pattern: 'fan (?P<key>\d+) good'}`: "ends no alert",
 		`event: {kinds: [syslog], trap: coldStart}, expire: 1h`:                      "leave out SNMP traps",
 		`event: {pattern: vpn down}, clear: {pattern: vpn up, exclude: up}`:          "clear can never match",
@@ -130,8 +131,9 @@ func TestWarnings(t *testing.T) {
 		`event: {pattern: 'by (?P<user>\w+)'}, message: "${user}", count: {events: 2, within: 1m}`: "",
 	} {
 		r := parseRules("{name: a, " + fields + "}")[0]
-		got := r.Warnings()
-		if want == "" && got != nil || want != "" && (len(got) != 1 || !strings.Contains(got[0], want)) || r.NeverRaises() != (want == "never raise") {
+		isNote := want == "some of its events" || want == "share one alert"
+		got := append(r.Faults(), r.Warnings()...)
+		if want == "" && len(got) > 0 || want != "" && (len(got) != 1 || !strings.Contains(got[0], want)) || len(r.Warnings()) > 0 != isNote {
 			t.Errorf("%s: got %q, want %q", fields, got, want)
 		}
 	}

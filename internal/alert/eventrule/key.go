@@ -41,6 +41,8 @@ func (v variables) declaredKey(r *Compiled) string {
 		return v.get("key")
 	case r.Threshold != nil && v.Custom != nil:
 		return v.tag
+	case r.Rule.Key != nil: // the whole device
+		return ""
 	}
 	return v.get("ifIndex")
 }

@@ -19,6 +19,8 @@ import (
 // the nodes and the OIDs of traps on its own copy.
 type Compiled struct {
 	Rule
+	// Key is the template of the rule's key, which may be empty.
+	Key string
 	// Suspended marks a disabled stand-in for a rule that keeps its alerts and tallies.
 	Suspended bool
 
@@ -36,7 +38,7 @@ func Compile(r Rule) (*Compiled, error) {
 }
 
 func compile(r Rule) (c *Compiled, err error) {
-	c = &Compiled{Rule: r}
+	c = &Compiled{Rule: r, Key: r.keyTemplate()}
 	if c.event, err = newMatcher(r.Event); err != nil {
 		return nil, fmt.Errorf("event: %w", err)
 	}

@@ -50,9 +50,10 @@ func TestWarningsOfRecoveries(t *testing.T) {
 		`event: {pattern: replica is inactive}, clear: {pattern: active$}`:                         "its own event",
 		`event: {trap: 1.3.6.1.4.1.32473.0.1}, clear: {trap: 1.3.6.1.4.1.32473.0.2}`:               "has no key",
 		`event: {trap: 1.3.6.1.4.1.32473.0.1}, clear: {trap: 1.3.6.1.4.1.32473.0.2}, key: "${#1}"`: "",
+		`event: {trap: 1.3.6.1.4.1.32473.0.1}, clear: {trap: 1.3.6.1.4.1.32473.0.2}, key: ""`:      "",
 		`event: {trap: linkDown}, clear: {trap: linkUp}`:                                           "",
 	} {
-		got := strings.Join(parseRules("{name: a, " + rule + "}")[0].Warnings(), "; ")
+		got := strings.Join(parseRules("{name: a, " + rule + "}")[0].Faults(), "; ")
 		if !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%s: got %q, want %q", rule, got, want)
 		}

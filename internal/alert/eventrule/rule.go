@@ -31,7 +31,7 @@ type Rule struct {
 	Discard     bool              `json:"discard,omitzero" doc:"Like ignore, and do not store the event unless a rule that is not later in order matches it."`
 	Priority    alert.Priority    `json:"priority,omitempty" enum:"critical,warning,unknown,info" doc:"Default: warning. info notifies without opening an alert."`
 	Again       bool              `json:"again,omitzero" doc:"Notify further matches while the alert is open."`
-	Key         string            `json:"key,omitempty" doc:"A template. Default: the capture named key, or a trap's ifIndex."`
+	Key         *string           `json:"key,omitempty" nullable:"false" doc:"A template. Default: the capture named key, or a trap's ifIndex. For a trap, an empty one means the whole device."`
 	Message     string            `json:"message,omitempty" doc:"A template. Default: the event's text."`
 	Detail      string            `json:"detail,omitzero" doc:"A template for text below the message, such as the original line."`
 	Recovery    string            `json:"recovery,omitzero" doc:"A template for the message of clear. Default: that event's text."`
@@ -85,6 +85,7 @@ var Rules = resource.Declare(resource.Declaration[Rule]{
 		_, err := compile(*r)
 		return err
 	},
+	Faults:     (*Rule).Faults,
 	Warn:       func(r *Rule) string { return strings.Join(r.Warnings(), "; ") },
 	Estimate:   (*Rule).estimate,
 	References: func(r *Rule) []resource.Ref { return resource.Scheduled(r.On, r.Calendar, &r.Disabled) },
@@ -100,6 +101,21 @@ var Rules = resource.Declare(resource.Declaration[Rule]{
 })
 
 func (r *Rule) priority() alert.Priority { return cmp.Or(r.Priority, alert.Warning) }
+
+func (r *Rule) keyTemplate() string {
+	if r.Key == nil {
+		return ""
+	}
+	return *r.Key
+}
+
+// quietHour is the time without an event after which the next is sent again, if only a person can end the alert.
+const quietHour = time.Hour
+
+// isEndless reports whether only a person can end the rule's alerts, and it does not notify each further event.
+func (r *Rule) isEndless() bool {
+	return !r.ordered() && r.Count == nil && r.Expire == 0 && !r.Again && r.Priority != alert.Info
+}
 
 // mutes reports whether the rule only hides events from others.
 func (r *Rule) mutes() bool { return r.Ignore || r.Discard }
@@ -125,7 +141,7 @@ func (r *Rule) effect() string {
 func validPeriod(d futago.Duration) bool { return d.D() >= time.Second && d.D() <= maxPeriod }
 
 func (r *Rule) validate() error {
-	raising := r.Clear != nil || r.Threshold != nil || r.Count != nil || r.Expire != 0 || r.Key != "" || r.Again || r.Detail != "" || r.Condition != ""
+	raising := r.Clear != nil || r.Threshold != nil || r.Count != nil || r.Expire != 0 || r.keyTemplate() != "" || r.Again || r.Detail != "" || r.Condition != ""
 	if err := r.validateCondition(); err != nil {
 		return err
 	}
@@ -149,7 +165,7 @@ func (r *Rule) validate() error {
 		return errors.New("count: needs at least 1 event, within 1s to 768h")
 	case r.Recovery != "" && r.Clear == nil:
 		return errors.New("recovery: needs clear")
-	case max(len(r.Key), len(r.Message), len(r.Recovery), len(r.Part), len(r.Detail), len(r.Description)) > maxPattern || t != nil && len(t.Value) > maxPattern:
+	case max(len(r.keyTemplate()), len(r.Message), len(r.Recovery), len(r.Part), len(r.Detail), len(r.Description)) > maxPattern || t != nil && len(t.Value) > maxPattern:
 		return fmt.Errorf("the description and templates are limited to %d bytes each", maxPattern)
 	case len(r.Runbook) > alert.MaxRunbook:
 		return fmt.Errorf("runbook: is longer than %d bytes", alert.MaxRunbook)

@@ -68,7 +68,7 @@ func bind(c Config) *Set {
 		if rule.Disabled {
 			continue
 		}
-		r := &Compiled{Rule: rule.Rule, event: rule.event.withNames(c.Names), clear: rule.clear.withNames(c.Names)}
+		r := &Compiled{Rule: rule.Rule, Key: rule.Key, event: rule.event.withNames(c.Names), clear: rule.clear.withNames(c.Names)}
 		if r.On != "" && members[r.On] == nil {
 			members[r.On] = map[futago.FacilityID]bool{}
 			for _, id := range c.Nodes.Nodes(r.On) {
@@ -238,6 +238,9 @@ func newHit(r *Compiled, node futago.FacilityID, o Occurrence, v variables) Hit 
 		}
 		if r.Again {
 			h.Kind = alert.Again
+		}
+		if r.isEndless() {
+			h.AgainAfter = quietHour
 		}
 		h.NoData = r.Threshold != nil && h.Priority == alert.Unknown
 	}

@@ -7,33 +7,47 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/compiled"
 )
 
-// Warnings says why a valid rule will probably not do what its author wants.
-func (r *Rule) Warnings() (list []string) {
-	c, err := compile(*r)
-	if err != nil || r.Disabled || r.mutes() || r.Absent != 0 {
+// Faults says why a valid rule cannot raise or end its alerts, or would end the wrong one.
+func (r *Rule) Faults() []string {
+	c := r.raising()
+	if c == nil {
 		return nil
 	}
-	if warning := c.matchWarning(); warning != "" {
-		list = append(list, warning)
+	return slices.DeleteFunc([]string{c.matchFault(), c.keyFault()}, func(fault string) bool { return fault == "" })
+}
+
+// Warnings says what a rule that works does, and its author may not expect.
+func (r *Rule) Warnings() (list []string) {
+	c := r.raising()
+	if c == nil || r.Disabled {
+		return nil
 	}
-	if warning := c.keyWarning(); warning != "" {
-		list = append(list, warning)
+	if some, all := c.clearsOwnFault(); some && !all {
+		list = append(list, "some of its events raise no alert, because clear also matches them and is tried first")
 	}
-	endless := !r.ordered() && r.Count == nil && r.Expire == 0 && !r.Again && r.Priority != alert.Info
-	if endless {
-		list = append(list, "only a person can end its alert, and further events are not notified until then: add clear, expire or again")
+	if c.clear == nil && c.hasStrayCapture() {
+		list = append(list, strayCapture)
 	}
 	return list
 }
 
-// matchWarning says why event or clear cannot match as written, or returns "".
-func (c *Compiled) matchWarning() string {
+// raising compiles a valid rule that raises alerts for its events. It returns nil for any other.
+func (r *Rule) raising() *Compiled {
+	c, err := compile(*r)
+	if err != nil || r.mutes() || r.Absent != 0 {
+		return nil
+	}
+	return c
+}
+
+// matchFault says why event or clear cannot match as written, or returns "".
+func (c *Compiled) matchFault() string {
+	const advice = `; narrow clear, for example with \b before its first word`
 	if reason := c.event.contradiction(); reason != "" {
 		return "it can never raise an alert, because " + reason
 	}
@@ -42,26 +56,11 @@ func (c *Compiled) matchWarning() string {
 	}
 	switch some, all := c.clearsOwnFault(); {
 	case all:
-		return "it can never raise an alert, because clear also matches its own event and is tried first"
-	case some:
-		return "some of its events raise no alert, because clear also matches them and is tried first"
-	case c.clearsEndOfOwnFault():
-		return "it raises no alert for a line that ends like its pattern, because clear also matches its own event and is tried first"
+		return "it can never raise an alert, because clear also matches its own event and is tried first" + advice
+	case !some && c.clearsEndOfOwnFault():
+		return "it raises no alert for a line that ends like its pattern, because clear also matches its own event and is tried first" + advice
 	}
 	return ""
-}
-
-// NeverRaises reports whether each event of an enabled rule counts as its own recovery.
-func (r *Rule) NeverRaises() bool {
-	if r.Disabled || r.Clear == nil {
-		return false
-	}
-	c, err := compile(*r)
-	if err != nil {
-		return false
-	}
-	_, all := c.clearsOwnFault()
-	return all
 }
 
 // contradiction says why no event meets all the conditions, or returns "". m may be nil.
@@ -92,22 +91,34 @@ func (m *matcher) excludesItself() bool {
 	return true
 }
 
-func (c *Compiled) keyWarning() string {
-	const advice = "write (?P<key>...) for the key, or (?:...) for a group that is none"
-	keyed := c.Key != "" || c.event.captures("key") || c.Event.Trap != ""
-	switch {
-	case !keyed && len(c.strayCaptures(c.event)) > 0:
-		return "event has a capture that is not the key, so all its events on a node share one alert: " + advice
-	case !keyed && c.clear != nil && c.clear.captures("key"):
-		return "clear has a key and event has none, so clear ends no alert: write (?P<key>...) in both"
-	case c.clear != nil && c.Key == "" && !c.event.captures("key") && mayBeOfSeveralParts(c.Event.Trap) && c.Condition != OnBattery:
-		return "its trap has no key, so the parts of a device share one alert, which the first recovery ends: set key to a binding, such as ${#1}"
-	case c.clear == nil || c.clear.captures("key"):
+const (
+	captureAdvice = "write (?P<key>...) for the key, or (?:...) for a group that is none"
+	strayCapture  = "event has a capture that is not the key, so all its events on a node share one alert: " + captureAdvice
+)
+
+// isKeyed reports whether the rule's events can have a key.
+func (c *Compiled) isKeyed() bool {
+	return c.Rule.Key != nil || c.event.captures("key") || c.Event.Trap != ""
+}
+
+func (c *Compiled) hasStrayCapture() bool { return !c.isKeyed() && len(c.strayCaptures(c.event)) > 0 }
+
+// keyFault says why clear would end no alert, or that of another part. It returns "" otherwise.
+func (c *Compiled) keyFault() string {
+	if c.clear == nil {
 		return ""
-	case c.clear.keyGroup > 0 && c.hasKeys():
-		return "clear has a capture that is not named key, so it ends only the alert whose key that equals: " + advice
+	}
+	lacksKey := c.Rule.Key == nil && !c.event.captures("key")
+	switch {
+	case c.hasStrayCapture():
+		return strayCapture
+	case !c.isKeyed() && c.clear.captures("key"):
+		return "clear has a key and event has none, so clear ends no alert: write (?P<key>...) in both"
+	case lacksKey && mayBeOfSeveralParts(c.Event.Trap) && c.Condition != OnBattery:
+		return `its trap has no key, so the parts of a device share one alert, which the first recovery ends: set key to a binding, such as ${#1}, or write key: "" for the whole device`
+	case c.clear.captures("key"), c.clear.keyGroup > 0 && c.hasKeys(): // its only group is the key
 	case c.event.captures("key") && c.Key == "" && c.clearHasKeyLikeGroup():
-		return "clear has captures but no key, so it ends the alerts of all keys: " + advice
+		return "clear has captures but no key, so it ends the alerts of all keys: " + captureAdvice
 	}
 	return ""
 }
@@ -237,11 +248,11 @@ func classSample(ranges []rune, last bool) (character string) {
 	return character
 }
 
-// warnings returns those of drafts, each with its rule's name.
+// warnings returns the faults and warnings of drafts, each with its rule's name.
 func warnings(rules []Rule) (list []string) {
 	for _, r := range rules {
 		r.Disabled = false
-		for _, warning := range r.Warnings() {
+		for _, warning := range append(r.Faults(), r.Warnings()...) {
 			list = append(list, fmt.Sprintf("rule %q: %s", r.Name, warning))
 		}
 	}

@@ -115,6 +115,7 @@ func init() {
 	advise("for-relay-unusable", "Correct the relay in the via of those nodes or monitors.", "該当するノードまたは監視の via に指定した中継を修正してください。")
 	advise("for-too-many-alerts", "Repair or disable the monitor or rule that has the most.", "アラートが最も多い監視またはルールを修正するか、無効にしてください。")
 	advise("for-too-many-messages", "Check that the channel delivers, and silence the source that has the most.", "チャネルが配信できているか確認し、メッセージが最も多い発生元を抑止してください。")
+	advise("for-monitor-faulty", "Correct the monitor with futago monitor edit. Until then, it can read ok during a fault.", "futago monitor edit で監視を修正してください。それまでは障害中でも正常と表示されることがあります。")
 	advise("for-too-many-monitors", "Remove monitors, or apply them to smaller scopes.", "監視を削除するか、対象のスコープを小さくしてください。")
 	advise("for-too-many-rule-keys", "Give that rule a key with fewer different values.", "そのルールのキーを、値の種類が少ないものに変更してください。")
 	advise("for-too-many-streams", "Close the console tabs or clients of that caller.", "その呼び出し元のコンソールのタブやクライアントを閉じてください。")

@@ -188,14 +188,3 @@ var (
 		JapaneseAdvice: "futago monitor edit {monitor} で from に template と member を指定するか、from の内容を空にして独自の監視にしてください",
 	})
 )
-
-// A threshold that was stored before metrics had directions.
-var (
-	InvertedLimit = fact.Declare(fact.Kind{
-		Code: "inverted-limit", Params: "monitor metric",
-		English:        "monitor {monitor} raises alerts for high values of {metric}, and not for low ones",
-		Advice:         "save it again to correct that, or write below: false to keep it",
-		Japanese:       "監視 {monitor} は {metric} が高いときにアラートを発生させ、低いときには発生させません",
-		JapaneseAdvice: "保存し直すと修正されます。このままにするには below: false を指定してください",
-	})
-)

@@ -297,13 +297,6 @@ var (
 		Japanese:       "チャネル {channel} には次の未解決のアラートが通知済みですが、その終了は通知されません: {alerts}",
 		JapaneseAdvice: "受信側でインシデントをクローズしてください",
 	})
-	SilencesEverything = fact.Declare(fact.Kind{
-		Code: "silences-everything", Params: "silence",
-		English:        "silence {silence} has only empty selectors, so it withholds every alert",
-		Advice:         "if that is not meant, remove it",
-		Japanese:       "サイレンス {silence} の条件はすべて空のため、すべてのアラートの通知が止まります",
-		JapaneseAdvice: "意図しない場合は削除してください",
-	})
 )
 
 // A list in the API of Prometheus or Alertmanager, which has no pages.

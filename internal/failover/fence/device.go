@@ -44,6 +44,9 @@ type Device struct {
 	Restored bool                       `json:"restored,omitzero" doc:"Set by a restore. The device is not used until you have checked which host it controls, and removed this."`
 }
 
+// FencedHost is the class of an assumed target that says that a host is about to get a device.
+const FencedHost = "fenced host"
+
 // Devices is the declared kind.
 var Devices = resource.Declare(resource.Declaration[Device]{
 	Info: resource.Info{

@@ -35,6 +35,8 @@ type Monitors interface {
 // Options of a [Host].
 type Options struct {
 	Host futago.MemberID
+	// Virtual says that the host is a virtual machine.
+	Virtual bool
 	// Dir holds the journal. It should be in memory (/run): it means nothing after the host's
 	// next start, and must not wait for a sick disk.
 	Dir string

@@ -83,7 +83,7 @@ func (h *Host) unheard(err error) {
 // that the report may be broken off for a newer one. Each report that is broken off costs a
 // part of the tenure, so that in its last half one is answered at once.
 func (h *Host) report() (r futago.GroupReport, held bool) {
-	r = futago.GroupReport{Host: h.o.Host, Instance: h.instance, Surveys: true}
+	r = futago.GroupReport{Host: h.o.Host, Instance: h.instance, Surveys: true, Virtual: h.o.Virtual}
 	live := false
 	for _, g := range h.all() {
 		on := g.status()

@@ -12,24 +12,12 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/text/human"
 )
 
 // alertsPerPage is how many stored alerts are in memory at a time.
 const alertsPerPage = 200
-
-// warningsOfSilences warns of a silence that would keep all messages from arriving.
-func warningsOfSilences(k resource.Kind, c resource.Change) (notes []string) {
-	for i := 0; k == alert.Silences && i < len(c.Set); i++ {
-		var s alert.Silence
-		if json.Unmarshal(c.Set[i], &s) == nil && s.SelectsAllByMistake() {
-			notes = append(notes, fact.Text(inputfact.SilencesEverything.New(s.Name)))
-		}
-	}
-	return notes
-}
 
 // findIncidents finds the removed channels that have open alerts.
 func (x *aftermath) findIncidents(ctx context.Context) error {

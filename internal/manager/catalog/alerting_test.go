@@ -2,7 +2,6 @@ package catalog_test
 
 import (
 	"context"
-	"encoding/json"
 	"testing"
 
 	"github.com/futago/futago/internal/alert"
@@ -19,14 +18,6 @@ func (o *owners) change(k resource.Kind, c resource.Change) string {
 	})
 	o.Must(err)
 	return warnings
-}
-
-func TestSilenceWithOnlyEmptySelectors(t *testing.T) {
-	o := newShop(t)
-	for selectors, want := range map[string]string{`"on":[],`: "withholds every alert", `"on":[],"alerts":["web-page"],`: "", ``: ""} {
-		doc := json.RawMessage(`{"name":"s",` + selectors + `"until":"2090-01-01T00:00:00Z"}`)
-		o.warned(o.change(alert.Silences, resource.Change{Set: []json.RawMessage{doc}}), want)
-	}
 }
 
 func TestRemovedChannelNamesItsOpenAlerts(t *testing.T) {

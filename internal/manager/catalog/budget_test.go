@@ -127,7 +127,7 @@ func TestCostlyPatterns(t *testing.T) {
 
 func TestEndedSilencesDoNotCount(t *testing.T) {
 	b := newBudgeted(t, 1<<30)
-	const ended, active = `{"name":"alert-#","until":"2026-12-30T00:00:00Z"}`, `{"name":"s#","until":"2027-01-02T00:00:00Z"}`
+	const ended, active = `{"name":"alert-#","all":true,"until":"2026-12-30T00:00:00Z"}`, `{"name":"s#","all":true,"until":"2027-01-02T00:00:00Z"}`
 	b.Must(b.setEach(alert.Silences, 2000, ended))
 	b.Must(b.setEach(alert.Silences, 1998, active))
 	b.refused("2001 silences", func() error { return b.setEach(alert.Silences, 1, strings.Replace(active, "s#", "alert-#", 1)) })

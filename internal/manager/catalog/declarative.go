@@ -76,6 +76,7 @@ func (e Editor) followTemplates(ctx context.Context, p *plan) error {
 	}
 	p.batch, p.repository, p.notes = t.overlay.batch, t.repository, append(p.notes, t.overlay.notes...)
 	p.removal = !slices.ContainsFunc(p.batch.Writes, func(d record.Doc) bool { return d.Value != nil && d.Class != string(earlierTemplates) })
+	p.mayRename = !p.removal
 	return nil
 }
 

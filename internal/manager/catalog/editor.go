@@ -120,7 +120,7 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 		if err == nil {
 			var notes []string
 			notes, err = e.warningsOfTriggers(ctx, p.batch.Writes)
-			p.notes = slices.Concat(notes, p.notes, warningsOfSilences(k, c))
+			p.notes = slices.Concat(notes, p.notes)
 		}
 		return p, err
 	})
@@ -136,6 +136,7 @@ type plan struct {
 	losses     []effect.Loss
 	dryRun     bool
 	removal    bool // it adds nothing
+	mayRename  bool // a monitor that it removes may continue under another name
 }
 
 // revision identifies what the plan writes. It is empty if that is nothing.
@@ -238,6 +239,9 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 			return err
 		}
 		if p.losses, err = e.lossesOf(ctx, p); err != nil {
+			return err
+		}
+		if err := p.refuseLosses(request); err != nil {
 			return err
 		}
 		if err := e.complete(ctx, &p.batch, p.repository); err != nil {

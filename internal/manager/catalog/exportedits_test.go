@@ -124,7 +124,7 @@ func TestFileOverridesAShippedTemplate(t *testing.T) {
 		fresh.applyTwice(fresh.connect(), files, true)
 		fresh.wantChecks("w1 tcp " + port)
 	}
-	files["templates.yaml"] = nil
+	files["templates.yaml"] = []byte("[]")
 	d.applyTwice(api, files, true)
 	d.wantChecks("w1 tcp 5432")
 }
@@ -217,7 +217,14 @@ func TestRenameEndsTemporarySilences(t *testing.T) {
 			d.store(alert.Silences, `{"name":"s","temporary":true,%s}`, c.silence)
 			d.rehearses = true
 			api := d.connect()
-			warnings := d.applyTwice(api, renamed(d.export(api), c.renames, "renamed"), true)
+			files := renamed(d.export(api), c.renames, "renamed")
+			plan, err := configdir.PlanFiles(t.Context(), api, files, true)
+			d.Must(err)
+			if err := plan.Refusal(); (futago.CodeOf(err) == futago.CodeInvalid) != (c.loss != "") {
+				t.Errorf("without force: %v", err)
+			}
+			d.forces = true
+			warnings := d.applyTwice(api, files, true)
 			warnings = slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, "ends these silences") })
 			if got := strings.Join(warnings, "\n"); !strings.HasSuffix(got, c.loss) || (got == "") != (c.loss == "") {
 				t.Errorf("got the warnings %q, want %q", got, c.loss)
@@ -230,6 +237,7 @@ func TestRenameEndsTemporarySilences(t *testing.T) {
 func TestDropInAListEndsTheSilenceOfItsCopy(t *testing.T) {
 	d := newDeclared(t)
 	d.store(alert.Silences, `{"name":"s","temporary":true,"until":"2999-01-01T00:00:00Z","alerts":["own-port-copied"]}`)
+	d.forces = true
 	warnings := d.applyTwice(d.connect(), map[string][]byte{"repository.yaml": []byte(`nodes: [{id: copied, templates: {}}]`)}, false)
 	d.warned(strings.Join(warnings, "\n"), "another name: s")
 	d.stores(alert.Silences, "s", "")

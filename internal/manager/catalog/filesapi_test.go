@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring/templates"
@@ -59,7 +60,7 @@ func (o *owners) serve(w http.ResponseWriter, r *http.Request) {
 			status = http.StatusNotFound
 		}
 		w.WriteHeader(status)
-		reply, _ = json.Marshal(client.Problem{Status: status, Code: futago.CodeOf(err), Detail: err.Error()})
+		reply, _ = json.Marshal(client.Problem{Status: status, Code: futago.CodeOf(err), Detail: err.Error(), Fact: fact.Of(err)})
 	}
 	_, _ = w.Write(reply)
 }

@@ -82,7 +82,7 @@ func (e Editor) lossesOf(ctx context.Context, p plan) ([]effect.Loss, error) {
 	for _, find := range []func(context.Context) error{
 		func(ctx context.Context) error { return x.compareMonitors(ctx, nodes) },
 		x.findPauses, x.compareRules, x.findAlerts, x.findHistoryOfNodes, x.findAgents, x.compareDisplays, x.findIncidents,
-		x.findWork, x.findPlannedRuns,
+		x.findWork, x.findPlannedRuns, x.findBacklogs,
 	} {
 		if err := find(ctx); err != nil {
 			return nil, err

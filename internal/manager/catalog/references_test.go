@@ -222,10 +222,7 @@ func TestWarnings(t *testing.T) {
 			`job unit "u": job c: monitor: monitor "m" does not exist`,
 			`job unit "u": job d: lb: virtual service "x-back" does not exist`,
 		}},
-		{monitoring.Monitors, `{"name":"m","on":"x-web1","command":{"run":["check","|","grep"]}}`, []string{
-			`monitor "m": run has no shell, so | is only an argument; use [sh, -c, COMMAND]`,
-		}},
-		{alert.Silences, `{"name":"s","until":"1970-01-01T00:00:00Z"}`, []string{`silence "s" has already ended`}},
+		{alert.Silences, `{"name":"s","all":true,"until":"1970-01-01T00:00:00Z"}`, []string{`silence "s" has already ended`}},
 		{alert.Routes, `{"name":"r","channels":["x-hook"],"alerts":["pnig","db-*","x-p*","x-link","job-*","failover","*"]}`, []string{
 			`route "r": alerts: alert "pnig" does not exist, unless Prometheus sends it`,
 			`route "r": alerts: no alert matches "db-*"`,

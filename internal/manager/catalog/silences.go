@@ -36,7 +36,7 @@ func (e Editor) endSilences(ctx context.Context, p *plan) error {
 			continue
 		}
 		for _, t := range left.Lost {
-			p.losses = append(p.losses, effect.Loss{Kind: effect.LostSilence, Of: removed[t], What: left.What(t)})
+			p.losses = append(p.losses, effect.Loss{Kind: effect.LostSilence, Of: removed[t], What: left.What(t), NeedsForce: !e.Now().Before(s.From)})
 		}
 	}
 	return err

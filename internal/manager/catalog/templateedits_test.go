@@ -228,6 +228,9 @@ func (o *owners) applyTwice(api *client.Client, files map[string][]byte, prune b
 	plan, err := configdir.PlanFiles(ctx, api, files, prune)
 	o.Must(err)
 	planned := len(warnings)
+	if o.forces {
+		plan.Force()
+	}
 	o.Must(plan.Apply(ctx))
 	if o.rehearses && len(warnings) > planned {
 		o.Errorf("only the real run warns %q", warnings[planned:])

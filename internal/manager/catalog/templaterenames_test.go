@@ -31,7 +31,7 @@ func TestHandWrittenMonitorTakesATemplatesName(t *testing.T) {
 					t.Errorf("the site's monitor has the origin %+v and the uses %+v", mine.From, mine.Uses)
 				}
 				d.stores(alert.Dependencies, "own", `"alerts":["own-port-own"]`)
-				d.applyTwice(api, map[string][]byte{"monitors.yaml": nil}, true)
+				d.applyTwice(api, map[string][]byte{"monitors.yaml": []byte("[]")}, true)
 				d.stores(monitoring.Monitors, "own-port", "")
 				d.stores(monitoring.Monitors, "own-port-own", `"tcp":{"port":80}`)
 				d.wantSameValues()

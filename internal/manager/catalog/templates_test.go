@@ -28,6 +28,8 @@ type owners struct {
 	// rehearses says that each request is sent as a dry run first. warnings are those of the latest.
 	rehearses bool
 	warnings  string
+	// forces has apply accept its losses.
+	forces bool
 }
 
 func newOwners(t *testing.T) *owners {

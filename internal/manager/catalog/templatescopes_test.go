@@ -195,7 +195,7 @@ func TestRenameThatWouldEmptyARouteIsRefused(t *testing.T) {
 
 func TestPrunedTemplateDoesNotSayThatItsMonitorsStay(t *testing.T) {
 	d := newDeclared(t)
-	warnings := d.applyTwice(d.connect(), map[string][]byte{"repository.yaml": []byte(`{nodes: []}`), "templates.yaml": nil}, true)
+	warnings := d.applyTwice(d.connect(), map[string][]byte{"repository.yaml": []byte(`{nodes: []}`), "templates.yaml": []byte("[]")}, true)
 	if text := strings.Join(warnings, "\n"); strings.Contains(text, "stay as they are") || len(d.monitors()) > 0 {
 		t.Errorf("got the warnings %q, and the monitors %+v", text, d.monitors())
 	}

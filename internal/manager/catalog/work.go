@@ -62,7 +62,7 @@ func (x *aftermath) findWork(ctx context.Context) error {
 		default:
 			var said *futago.Fact
 			said, err = x.givenUpWith(ctx, ofUnit, w)
-			x.addSaid(effect.LostWork, objectOf(kinds.JobUnits, w.Name), said)
+			x.addGivenUp(objectOf(kinds.JobUnits, w.Name), said)
 		}
 		if err != nil {
 			return err
@@ -75,6 +75,13 @@ func (x *aftermath) findWork(ctx context.Context) error {
 func (x *aftermath) addSaid(kind effect.LossKind, of effect.Object, said *futago.Fact) {
 	if said != nil {
 		x.add(kind, of, fact.Text(said))
+	}
+}
+
+// addGivenUp adds owed work that is given up, unless the sentence about it is nil.
+func (x *aftermath) addGivenUp(of effect.Object, said *futago.Fact) {
+	if said != nil {
+		x.losses = append(x.losses, effect.Loss{Kind: effect.LostWork, Of: of, What: fact.Text(said), NeedsForce: true})
 	}
 }
 
@@ -95,7 +102,7 @@ func (x *aftermath) findWorkOfUnit(ctx context.Context, list []work.UnfinishedWo
 		byOwner[owner] = append(byOwner[owner], w)
 	}
 	for owner, pieces := range byOwner {
-		x.addSaid(effect.LostWork, owner, work.GivenUp(pieces))
+		x.addGivenUp(owner, work.GivenUp(pieces))
 	}
 	err := alert.EachOpenSubject(ctx, x.Replica.Records(), func(s alert.Subject) {
 		if s.Source == alert.FromSystem && s.Name == workledger.JobFailed && s.Key == string(unit) {

@@ -2,17 +2,22 @@ package serve
 
 import (
 	"context"
+	"slices"
+	"strconv"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/text/human"
 )
 
 // Alerts implements [service.Alerts].
@@ -67,7 +72,37 @@ func (s Alerts) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 
 // OperateAlerts commits a request for the leader's engine and waits briefly for its effect.
 func (s Alerts) OperateAlerts(ctx context.Context, a service.Actor, op alert.Operation) error {
+	if op.Action == alert.ActionResolve {
+		return s.resolve(ctx, a, op)
+	}
 	return s.requestOfAlerts(ctx, a, alert.Request{Operation: op})
+}
+
+// resolve ends the alerts that owe no work of which every run counts, and refuses the others.
+func (s Alerts) resolve(ctx context.Context, a service.Actor, op alert.Operation) error {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return err
+	}
+	if err := new(alert.Request{Operation: op}).Validate(); err != nil {
+		return err
+	}
+	owing, err := ledger.Ledger{Replica: replica}.OwingAlerts(ctx, op.IDs)
+	if err != nil {
+		return err
+	}
+	op.IDs = slices.DeleteFunc(slices.Clone(op.IDs), func(id uint64) bool { return slices.Contains(owing, id) })
+	if len(op.IDs) > 0 {
+		err = s.requestOfAlerts(ctx, a, alert.Request{Operation: op})
+	}
+	if err != nil || len(owing) == 0 {
+		return err
+	}
+	var ids []string
+	for _, id := range owing {
+		ids = append(ids, strconv.FormatUint(id, 10))
+	}
+	return inputfact.AlertsOweWork.Error(futago.CodeInvalid, human.Few(ids))
 }
 
 // AcknowledgeByLink is OperateAlerts for the link in a message.

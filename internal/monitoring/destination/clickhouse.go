@@ -45,7 +45,7 @@ func (c *Client) columns() string {
 	if c.d.ClickHouse.Site != "" {
 		optional += ", site"
 	}
-	if c.d.Details {
+	if c.d.HasDetails() {
 		optional += ", count"
 	}
 	if optional == "" {
@@ -134,7 +134,7 @@ func (c *Client) insert(ctx context.Context, events []futago.Event) error {
 		_, createErr = c.execute(ctx, fmt.Appendf(nil, createTable, table))
 		c.dateOnly, _ = c.ask(ctx, hasDateOnly, table) // nor to read system tables
 	}
-	if c.d.Details && !c.created {
+	if c.d.HasDetails() && !c.created {
 		c.offerCount(ctx, table)
 	}
 	site := c.d.ClickHouse.Site
@@ -147,7 +147,7 @@ func (c *Client) insert(ctx context.Context, events []futago.Event) error {
 	for i := range events {
 		e, t := &events[i], &events[i].Trap
 		row := eventRow{e.ID, c.formatTime(e.At), e.At.UnixNano(), t.Kind, t.Severity, sourceOf(t), t.Host, e.Facilities, listed(t, c.Names), site, 0}
-		if c.d.Details {
+		if c.d.HasDetails() {
 			row.Count = e.Count
 		}
 		if err := json.NewEncoder(body).Encode(row); err != nil {

@@ -96,7 +96,7 @@ func TestClickHouseKeepsTheFinalCount(t *testing.T) {
 	p := monitoringtest.NewPeer(t)
 	p.ClickHouse("s3cret")
 	server := destination.Server{URL: fmt.Sprintf("http://127.0.0.1:%d/", p.Port), User: "default", Password: "s3cret"}
-	client := destination.NewClient(&destination.Destination{Details: true, ClickHouse: &destination.ClickHouse{Server: server}}, nil)
+	client := destination.NewClient(&destination.Destination{Details: new(true), ClickHouse: &destination.ClickHouse{Server: server}}, nil)
 	defer client.Close()
 	events := []futago.Event{{ID: 1, At: time.Now(), Count: 1, Trap: futago.Trap{Kind: futago.KindSyslog}}}
 	errFirst := client.SendEvents(t.Context(), events)

@@ -14,7 +14,7 @@ import (
 type Cursor struct {
 	Samples bool   `json:"samples,omitempty"`
 	Last    uint64 `json:"last"`
-	// NextRepeats is the first event whose repeats are not sent yet. It is 0 without [Destination.Details].
+	// NextRepeats is the first event whose repeats are not sent yet. It is 0 without [Destination.GetsRepeats].
 	NextRepeats uint64 `json:"next_repeats,omitzero"`
 	// Held is what the cursor has passed although the receiver has yet to take it. It is sorted, and has no overlaps.
 	Held []Held `json:"held,omitzero" since:"9"`
@@ -109,7 +109,7 @@ func (d *Destination) predecessorsCursor(ctx context.Context, r record.Reader) (
 			earliest, found = c, true
 		}
 	}
-	if !d.Details {
+	if !d.GetsRepeats() {
 		earliest.NextRepeats = 0
 	}
 	return earliest, found, nil

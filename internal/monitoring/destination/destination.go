@@ -34,7 +34,7 @@ type Destination struct {
 	ClickHouse  *ClickHouse     `json:"clickhouse,omitempty" doc:"Events, by ClickHouse's HTTP interface."`
 	Syslog      *SyslogReceiver `json:"syslog,omitempty" doc:"Events, as RFC 5424 messages over TCP."`
 	Backfill    bool            `json:"backfill,omitempty" doc:"A new destination of events starts with the oldest stored one."`
-	Details     bool            `json:"details,omitzero" doc:"Events also carry their sender's address, the names of MIBs and later repeats."`
+	Details     *bool           `json:"details,omitzero" nullable:"false" doc:"Events also carry their sender's address, the names of MIBs and later repeats. Default true for a new destination."`
 	monitoring.Trust
 }
 
@@ -75,6 +75,7 @@ var Destinations = resource.Declare(resource.Declaration[Destination]{
 		Example: "name: victoria\nremote_write:\n  url: http://metrics.example.com:8428/api/v1/write",
 	},
 	Validate: (*Destination).validate,
+	Complete: (*Destination).complete,
 	Columns:  []string{"type", "target", "description"},
 	Row: func(d *Destination) []string {
 		switch {
@@ -86,6 +87,26 @@ var Destinations = resource.Declare(resource.Declaration[Destination]{
 		return []string{"syslog", cmp.Or(d.Syslog, &SyslogReceiver{}).Address, d.Description}
 	},
 })
+
+// FailedAlert is the built-in alert of a destination that takes nothing. Its key is the destination.
+const FailedAlert = "destination-failed"
+
+// complete gives a new destination of events its details. A stored one keeps the lines that its parsers know.
+func (d *Destination) complete(old *Destination, _ string) {
+	d.Details = cmp.Or(d.Details, old.Details)
+	if d.Details == nil && old.Name == "" && d.RemoteWrite == nil {
+		d.Details = new(true)
+	}
+}
+
+// HasDetails reports whether events carry their sender's address and the names of MIBs.
+func (d *Destination) HasDetails() bool { return monitoring.IsOn(d.Details) }
+
+// GetsRepeats reports whether it learns of the occurrences of an event after the first.
+func (d *Destination) GetsRepeats() bool { return d.HasDetails() || d.Syslog != nil }
+
+// SharesReceiver reports whether two destinations store their data in the same place, so that one can continue the other.
+func (d *Destination) SharesReceiver(other Destination) bool { return d.receiver() == other.receiver() }
 
 func matches(pattern, text string) bool { return regexp.MustCompile(pattern).MatchString(text) }
 

@@ -61,6 +61,7 @@ monitors:
   tcp: {port: 11211, send: "version\r\n", banner: ^VERSION}`,
 	},
 	Validate: (*Template).validate,
+	Faults:   (*Template).faults,
 	Columns:  []string{"parameters", "description"},
 	Row: func(t *Template) []string {
 		return []string{cmp.Or(strings.Join(t.parameterNames(), " "), "-"), t.Description}
@@ -102,6 +103,17 @@ func (t *Template) validate() error {
 		}
 	}
 	return t.validateTraits()
+}
+
+// faults are those of the monitors that the template would make.
+func (t *Template) faults() (list []string) {
+	for i := range t.Monitors {
+		m := t.Monitors[i].Directed()
+		for _, fault := range monitoring.Monitors.Faults(&m) {
+			list = append(list, fmt.Sprintf("monitor %s: %s", m.Name, fault))
+		}
+	}
+	return list
 }
 
 func (m Member) validate(earlier []Member) (err error) {

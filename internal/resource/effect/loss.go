@@ -5,9 +5,11 @@ const MaxLosses = 10_000
 
 // Loss is something that a write ends besides the objects that it names.
 type Loss struct {
-	Kind LossKind `json:"kind" enum:"alert,silence,pause,history,status-page,url,agent,incident,work,days"`
+	Kind LossKind `json:"kind" enum:"alert,silence,pause,history,status-page,url,agent,incident,work,days,backlog"`
 	Of   Object   `json:"of" doc:"The object whose change or removal ends it."`
 	What string   `json:"what" doc:"Its name. For incident, work and days, it is a sentence."`
+	// NeedsForce is set for owed work, a backlog, and a silence that is in effect.
+	NeedsForce bool `json:"needs_force,omitzero" doc:"A change that may have overlooked it is refused without force."`
 }
 
 // LossKind is what a [Loss] is.
@@ -33,6 +35,8 @@ const (
 	LostIncident LossKind = "incident"
 	// LostWork is unfinished work that is given up or loses its trigger, or an operator's change to a planned run.
 	LostWork LossKind = "work"
+	// LostBacklog is a failing destination whose backlog no other takes over.
+	LostBacklog LossKind = "backlog"
 	// LostDays is the record of the business days that a unit has completed.
 	LostDays LossKind = "days"
 )

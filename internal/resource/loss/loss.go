@@ -2,10 +2,13 @@
 package loss
 
 import (
+	"errors"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/text/human"
 )
@@ -17,6 +20,7 @@ var lines = []struct {
 }{
 	{effect.LostWork, nil},
 	{effect.LostDays, nil},
+	{effect.LostBacklog, inputfact.EndsBacklogs},
 	{effect.LostAlert, inputfact.EndsAlerts},
 	{effect.LostIncident, nil},
 	{effect.LostSilence, inputfact.EndsSilences},
@@ -46,4 +50,23 @@ func Warnings(list []effect.Loss) (warnings []string) {
 		}
 	}
 	return warnings
+}
+
+// Refusal returns the error for the losses that need force, or nil if there are none.
+func Refusal(list []effect.Loss) error {
+	grave := slices.DeleteFunc(slices.Clone(list), func(l effect.Loss) bool { return !l.NeedsForce })
+	if len(grave) == 0 {
+		return nil
+	}
+	kind := inputfact.NeedsForce
+	if slices.ContainsFunc(grave, func(l effect.Loss) bool { return l.Kind == effect.LostWork }) {
+		kind = inputfact.OwedWorkNeedsForce
+	}
+	return kind.Error(futago.CodeInvalid, fact.Sentence(strings.Join(Warnings(grave), "; ")))
+}
+
+// IsRefusal reports whether an error is one of [Refusal].
+func IsRefusal(err error) bool {
+	coded, isCoded := errors.AsType[*futago.Error](err)
+	return isCoded && fact.Is(coded.Fact, inputfact.NeedsForce, inputfact.OwedWorkNeedsForce)
 }

@@ -67,6 +67,9 @@ func (s step) persist(ctx context.Context) (err error) {
 
 // Apply writes in dependency order, then removes in the reverse order. It stops at the first error.
 func (p *Plan) Apply(ctx context.Context) error {
+	if err := p.Refusal(); err != nil {
+		return err
+	}
 	steps := slices.Concat(p.writes, p.silenceEnds, p.owners)
 	if len(p.removals) > 0 {
 		steps = append(steps, step{file: "pruning", run: p.remove})
@@ -106,6 +109,8 @@ type batch struct {
 	objects []object
 	assumed []resource.Target
 	size    int
+	// isForced accepts its losses. A dry run always does, so that the plan learns of them.
+	isForced bool
 }
 
 func (s section) batches(objects []object, assume targets) (all []batch) {
@@ -155,7 +160,7 @@ func (s section) send(ctx context.Context, c *client.Client, key string, b batch
 		return b.objects, c.Do(ctx, http.MethodPut, s.info.Path()+query, key, doc, nil)
 	case s.info.OwnRoutes:
 		var reply struct{ Doubts []string }
-		err = c.Do(ctx, http.MethodPost, s.info.Path()+query, key, docsOf(b.objects), &reply)
+		err = sendForcing(ctx, c, dryRun || b.isForced, http.MethodPost, s.info.Path()+query, key, docsOf(b.objects), &reply)
 		warning.Deliver(ctx, http.Header{warning.Header: reply.Doubts})
 		return b.objects, err
 	default:
@@ -191,7 +196,7 @@ func (p *Plan) removeAll(ctx context.Context, list []removal) error {
 			if r.isPreviewed {
 				ctx = warning.Ignore(ctx)
 			}
-			switch err := p.client.Do(ctx, http.MethodDelete, r.request(url.Values{}), newKey(), nil, nil); futago.CodeOf(err) {
+			switch err := sendForcing(ctx, p.client, p.isForced, http.MethodDelete, r.request(url.Values{}), newKey(), nil, nil); futago.CodeOf(err) {
 			case "", futago.CodeNotFound:
 			case futago.CodeConflict:
 				inUse, refusal = append(inUse, r), err

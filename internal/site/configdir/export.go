@@ -109,7 +109,7 @@ func exportFiles(ctx context.Context, c *client.Client, references *referenceWri
 			return nil, fmt.Errorf("%s: %w", s.name(), err)
 		}
 	}
-	for _, name := range forbidden { // an empty file would tell apply --prune to remove the objects
+	for _, name := range forbidden {
 		delete(files, name)
 	}
 	if len(files) == 0 {
@@ -163,8 +163,12 @@ func (s section) export(ctx context.Context, c *client.Client, references *refer
 	if err == nil && s.singleton() {
 		stored[0].doc, err = s.edit(stored[0].doc, masker{}.mask)
 	}
-	if err != nil || len(stored) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(stored) == 0 {
+		to.WriteString("[]\n")
+		return nil
 	}
 	if err := s.editMonitors(stored, owned.Monitor); err != nil {
 		return err

@@ -10,6 +10,8 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/text/lazy"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 // source is one file of a kind.
@@ -157,4 +159,21 @@ func linksToFolder(path string, entry fs.DirEntry) bool {
 	}
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
+}
+
+// content finds a line that is more than a comment or a separator of documents.
+var content = lazy.MustCompile(`(?m)^(?:---)?[ \t]*(?:[^\s#.-]|-[ \t]|-$)`)
+
+// blankFiles returns the name of a file without a document for each standard name that has one.
+func blankFiles(files map[string][]source) map[string]string {
+	blank := map[string]string{}
+	for standard, sources := range files {
+		for _, s := range sources {
+			text, _ := textfile.Decode(s.text) // the parser reports the error
+			if !content().MatchString(text) {
+				blank[standard] = s.name
+			}
+		}
+	}
+	return blank
 }

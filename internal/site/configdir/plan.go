@@ -15,10 +15,11 @@ import (
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/event/mib"
-	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
@@ -26,6 +27,7 @@ import (
 	"github.com/futago/futago/internal/resource/loss"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/text/human"
 )
 
 // Change is the planned change of one object, with masked secrets.
@@ -49,7 +51,10 @@ type Plan struct {
 	keepSecrets bool
 	client      *client.Client
 	prune       bool
-	secrets     masker
+	isForced    bool
+	// blank has the name of a file without a document, by its standard name.
+	blank   map[string]string
+	secrets masker
 	// sources has the names of the files that were read, by standard name.
 	sources map[string]string
 	// unstored has a line for each masked secret that the cluster lacks.
@@ -90,7 +95,7 @@ func (r *Resolver) NewPlan(ctx context.Context, c *client.Client, dir string, pr
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{client: c, prune: prune, sources: namesOf(sources)}
+	p := &Plan{client: c, prune: prune, sources: namesOf(sources), blank: blankFiles(sources)}
 	p.templates.MonitorsElsewhere = leavesOut(dir, fileOf(monitoring.Monitors))
 	return p.build(ctx, files)
 }
@@ -100,7 +105,11 @@ func (p *Plan) source(file string) string { return cmp.Or(p.sources[file], file)
 
 // PlanFiles is [Resolver.NewPlan] for the contents of a directory's files, by name.
 func PlanFiles(ctx context.Context, c *client.Client, files map[string][]byte, prune bool) (*Plan, error) {
-	return (&Plan{client: c, prune: prune}).build(ctx, files)
+	sources := map[string][]source{}
+	for name, text := range files {
+		sources[name] = []source{{name: name, text: text}}
+	}
+	return (&Plan{client: c, prune: prune, blank: blankFiles(sources)}).build(ctx, files)
 }
 
 func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error) {
@@ -158,6 +167,11 @@ func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error
 		return nil, err
 	}
 	p.previewLosses(ctx)
+	for _, c := range all {
+		if c.kind == destination.Destinations {
+			p.forgetInheritedBacklogs(c)
+		}
+	}
 	if err := p.addSilenceEnds(ctx); err != nil {
 		return nil, err
 	}
@@ -194,9 +208,6 @@ func (s section) parse(text []byte) (wanted []object, _ error) {
 		if t, ok := reflect.TypeAssert[futago.Trigger](list.Index(i)); ok {
 			fit := kinds.FittingUnit(t.Start.Unit)
 			o.refs = append(o.refs, resource.Ref{Class: fit.Class, Name: fit.Name})
-		}
-		if silence, ok := reflect.TypeAssert[alert.Silence](list.Index(i)); ok {
-			o.selectsAllByMistake = silence.SelectsAllByMistake()
 		}
 		seen[o.name], wanted = true, append(wanted, o)
 	}
@@ -266,6 +277,10 @@ func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (
 	}
 	byFile := p.prune && c.hasFile && !c.singleton()
 	c.extra = slices.DeleteFunc(slices.Sorted(maps.Keys(extra)), func(name string) bool { return !p.templates.prunes(c.kind, name, byFile) })
+	unlisted := slices.DeleteFunc(slices.Clone(c.extra), func(name string) bool { return p.templates.prunes(c.kind, name, false) })
+	if blank := p.blank[c.file()]; blank != "" && len(unlisted) > 0 {
+		return inputfact.FileIsEmpty.Error(futago.CodeInvalid, blank, human.Few(unlisted))
+	}
 	for i := 0; err == nil && i < len(c.extra); i++ {
 		err = p.pruned.add(c.kind, extra[c.extra[i]])
 	}
@@ -290,13 +305,11 @@ func (p *Plan) addSection(ctx context.Context, c comparison) error {
 	p.Unchanged += len(c.wanted) - len(changed)
 	for _, o := range changed {
 		p.note(c.section, o.name, c.stored[o.name].doc, o.doc)
-		if o.selectsAllByMistake {
-			warn(ctx, fact.Text(inputfact.SilencesEverything.New(o.name)))
-		}
 	}
 	for _, b := range c.batches(changed, p.missing) {
 		b.assumed = append(b.assumed, p.foreseen(c.section)...)
 		p.writes = append(p.writes, step{file: c.file(), run: func(ctx context.Context, key string) error {
+			b.isForced = p.isForced
 			_, err := c.send(ctx, p.client, key, b, false)
 			return err
 		}})
@@ -315,7 +328,7 @@ func (p *Plan) foreseen(s section) []resource.Target {
 		return []resource.Target{templates.Planned}
 	}
 	if s.kind == kinds.Groups {
-		return p.prunedAs(kinds.Groups.Class, kinds.PrunedGroup)
+		return append(p.prunedAs(kinds.Groups.Class, kinds.PrunedGroup), p.fencedHosts()...)
 	}
 	if s.kind == kinds.Triggers {
 		return p.prunedAs(kinds.Triggers.Class, kinds.PrunedTrigger)
@@ -390,4 +403,15 @@ func (p *Plan) note(s section, name string, before, after json.RawMessage) {
 		c.Effect = node.Removed
 	}
 	p.Changes = append(p.Changes, c)
+}
+
+// fencedHosts returns the hosts of the fence devices that the plan writes, as assumed targets.
+func (p *Plan) fencedHosts() (list []resource.Target) {
+	for _, o := range p.differing[fence.Devices] {
+		var d fence.Device
+		if json.Unmarshal(o.doc, &d) == nil && len(list) < maxAssumed {
+			list = append(list, resource.Target{Class: fence.FencedHost, Name: d.Host})
+		}
+	}
+	return list
 }

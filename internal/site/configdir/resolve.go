@@ -126,7 +126,7 @@ func (r *Resolver) resolve(path string, ref secretref.Reference) string {
 }
 
 // Check returns one error for all references that are missing, or else for all whose value
-// the cluster would not seal. It warns of placeholders and spaces in secrets.
+// the cluster would not seal. It refuses a placeholder in a secret, and warns of spaces around one.
 func (r *Resolver) Check(ctx context.Context) error {
 	files := r.unchecked
 	r.unchecked = nil
@@ -166,7 +166,8 @@ func (r *Resolver) checkFile(ctx context.Context, f resolvedFile) error {
 		}
 		for _, m := range placeholder.FindAllStringSubmatch(written.text, -1) {
 			if !strings.Contains(shown[written.path], m[0]) {
-				warning.Add(ctx, fmt.Sprintf("%s: %s: ${%s} is stored as the secret itself; to read the variable, write {env: %[3]s}", f.name, written.label, m[1]))
+				return futago.Errorf(futago.CodeInvalid, "%s: ${%s} would be stored as the secret itself", written.label, m[1]).
+					WithAction("to read the variable, write {env: %s}", m[1])
 			}
 		}
 	}

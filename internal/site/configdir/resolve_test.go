@@ -82,7 +82,7 @@ func TestLoad(t *testing.T) {
 		"both sources":    {[]string{"monitors.yaml", monitor("password: {env: PW, file: pw}")}, []string{"either env or file"}},
 		"no mask":         {[]string{"monitors.yaml", monitor("password: {env: PW, in: text}")}, []string{"one name for each mask"}},
 		"nested":          {[]string{"monitors.yaml", monitor("password: {file: {env: PW}}")}, []string{"error: monitors.yaml: line 1"}},
-		"placeholder":     {[]string{"monitors.yaml", monitor(`headers: {Authorization: "Bearer ${CHAT}"}`)}, []string{"Warning:", "m.http.headers.Authorization: ${CHAT} is stored"}},
+		"placeholder":     {[]string{"monitors.yaml", monitor(`headers: {Authorization: "Bearer ${CHAT}"}`)}, []string{"error:", "m.http.headers.Authorization: ${CHAT} would be stored", "{env: CHAT}"}},
 		"padded file":     {[]string{"monitors/m.yaml", monitor("password: {file: pw}"), "monitors/pw", "secret \n"}, []string{"Warning:", "are part of the secret"}},
 		"split kind":      {[]string{"monitors.yml", "name: a", "monitors/web/b.yaml", "name: b"}, []string{`"name":"a"`, `"name":"b"`}},
 		"split nodes":     {[]string{"repository/a.yaml", "nodes: [{id: a}]", "repository/b.yaml", "nodes: [{id: b}]"}, []string{`"id":"a"`, `"id":"b"`}},
@@ -96,8 +96,8 @@ func TestLoad(t *testing.T) {
 			}
 		}
 	}
-	if strings.Contains(load(t, writeSite(t, "jobs.yaml", job(`{command: "echo ${HOME}"}`)), false), "Warning") {
-		t.Error("a shell variable in a command got a warning")
+	if strings.Contains(load(t, writeSite(t, "jobs.yaml", job(`{command: "echo ${HOME}"}`)), false), "error") {
+		t.Error("a shell variable in a command was refused")
 	}
 }
 

@@ -51,8 +51,6 @@ type object struct {
 	revision uint64
 	doc      json.RawMessage
 	refs     []resource.Ref
-	// selectsAllByMistake says that a silence was written with empty selectors, which its canonical form lacks.
-	selectsAllByMistake bool
 }
 
 // edit decodes a document into the section's type, and encodes it again after f.

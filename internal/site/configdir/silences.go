@@ -63,7 +63,7 @@ func (p *Plan) addSilenceEnd(s *alert.Silence) {
 	left := silenceloss.OfSilence(*s, p.removes)
 	p.forgetLossesOfSilence(s.Name)
 	for i := 0; !alert.Silences.Ended(s, time.Now()) && i < len(left.Lost); i++ {
-		p.losses = append(p.losses, effect.Loss{Kind: effect.LostSilence, What: left.What(left.Lost[i])})
+		p.losses = append(p.losses, effect.Loss{Kind: effect.LostSilence, What: left.What(left.Lost[i]), NeedsForce: !time.Now().Before(s.From)})
 	}
 	silences := section{alert.Silences, alert.Silences.Describe()}
 	p.silenceEnds = append(p.silenceEnds, step{file: "pruning", run: func(ctx context.Context, key string) error {

@@ -16,6 +16,8 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/client"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/aligned"
 )
@@ -215,16 +217,20 @@ func (c *alertOperateCmd) Run(e *cli.Env, k *kong.Context) error {
 			fmt.Fprintln(e.Err, "This silences only the alerts that are open now. To cover new ones too, use futago silence add.")
 		}
 		done := 0
+		var refusal error // of some alerts, which holds up no others
 		for chunk := range slices.Chunk(*ids, alert.MaxSignals) {
 			op := alert.Operation{Action: k.Selected().Name, IDs: chunk, Owner: c.Owner, Comment: c.Comment, For: c.For}
-			if err := cl.Do(e.Ctx, http.MethodPost, alertsPath+"/operations", cli.NewKey(), op, nil); err != nil && done > 0 {
+			err := cl.Do(e.Ctx, http.MethodPost, alertsPath+"/operations", cli.NewKey(), op, nil)
+			if fact.Is(fact.Of(err), inputfact.AlertsOweWork) {
+				refusal = err
+			} else if err != nil && done > 0 {
 				return futago.Errorf(futago.CodeUnknown, "stopped after %d of %d alerts", done, len(*ids)).Wrap(err)
 			} else if err != nil {
 				return err
 			}
 			done += len(chunk)
 		}
-		return nil
+		return refusal
 	}, func(t *aligned.Writer, ids []uint64) {
 		cli.Row(t, fmt.Sprint("Alerts updated: ", len(ids)))
 		if ahead.Name != "" {

@@ -24,7 +24,7 @@ func (f DryRunFlag) Outcome(done string) string {
 
 type RemoveFlags struct {
 	DryRun bool `help:"Show what the removal would do, without changing anything."`
-	Force  bool `help:"Remove it although it is in use, and show what that does to its users."`
+	Force  bool `help:"Remove it although it is in use, owes work or has a backlog, and show what that does."`
 }
 
 // removal is the output of a remove command.

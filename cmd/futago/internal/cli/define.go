@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/calendar/sitezone"
@@ -14,14 +15,22 @@ import (
 
 // Define sets job units, triggers or groups, all or none, and returns the warnings. A single
 // one, named first, goes by the route that every release has.
-func Define[T any](e *Env, cl *client.Client, f DryRunFlag, path, first string, list []T) ([]string, error) {
+func Define[T any](e *Env, cl *client.Client, f DryRunFlag, path, first string, list []T, force bool) ([]string, error) {
 	var done httpapi.PutUnit
+	q := url.Values{}
+	if force {
+		q.Set("force", "true")
+	}
+	if f.DryRun {
+		q.Set("dry_run", "true")
+	}
+	query := strings.TrimSuffix("?"+q.Encode(), "?")
 	if len(list) > 1 || f.DryRun {
 		e.Written.WantsChanges = true
-		err := cl.Do(e.Ctx, http.MethodPost, path+DryRunQuery(f.DryRun), NewKey(), list, &done)
+		err := cl.Do(e.Ctx, http.MethodPost, path+query, NewKey(), list, &done)
 		return done.Doubts, err
 	}
-	err := cl.Do(e.Ctx, http.MethodPut, path+"/"+url.PathEscape(first), NewKey(), list[0], &done)
+	err := cl.Do(e.Ctx, http.MethodPut, path+"/"+url.PathEscape(first)+query, NewKey(), list[0], &done)
 	return done.Doubts, err
 }
 

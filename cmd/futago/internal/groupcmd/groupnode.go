@@ -41,6 +41,7 @@ func (c *GroupsServeCmd) serveNode(e *cli.Env) error {
 	}
 	cfg := settings.Host()
 	o := groupOptions(e, &cfg)
+	o.Virtual = hostconfig.OnVirtualMachine(e.Ctx)
 	node, err := nodehost.Open(settings, o.Logger)
 	if err != nil {
 		return err

@@ -358,7 +358,7 @@ func (c *groupsSetCmd) Run(e *cli.Env) error {
 		return futago.Errorf(futago.CodeInvalid, "no group is defined in %s", strings.Join(c.Files, ", ")).WithAction("see futago groups set --help")
 	}
 	return cli.Call(e, func(cl *client.Client, out *json.RawMessage) error {
-		_, err := cli.Define(e, cl, c.DryRunFlag, client.GroupsPath, all[0].Name, all)
+		_, err := cli.Define(e, cl, c.DryRunFlag, client.GroupsPath, all[0].Name, all, false)
 		if err == nil {
 			*out = cli.Defined(e, cl, c.DryRunFlag, client.GroupsPath, all[0].Name, len(all))
 		}

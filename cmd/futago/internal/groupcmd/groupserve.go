@@ -61,6 +61,7 @@ func (c *GroupsServeCmd) Run(e *cli.Env) error {
 		return err
 	}
 	o := groupOptions(e, &cfg)
+	o.Virtual = hostconfig.OnVirtualMachine(e.Ctx)
 	dir, err := member.OpenShared(cfg.DataDir)
 	if err != nil {
 		return err

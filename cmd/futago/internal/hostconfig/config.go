@@ -168,3 +168,8 @@ func System(ctx context.Context, name string, args ...string) error {
 	}
 	return nil
 }
+
+// OnVirtualMachine reports whether systemd takes this host for a virtual machine.
+func OnVirtualMachine(ctx context.Context) bool {
+	return System(ctx, "systemd-detect-virt", "--vm", "--quiet") == nil
+}

@@ -61,6 +61,7 @@ func (c *jobsShowCmd) Run(e *cli.Env) error {
 
 type jobsSetCmd struct {
 	cli.DryRunFlag
+	Force bool     `help:"Also if a unit loses a job that is still owed."`
 	Files []string `arg:"" help:"Files, or - for standard input. Several units in one are separated by ---."`
 }
 
@@ -92,7 +93,7 @@ func (c *jobsSetCmd) Run(e *cli.Env) error {
 		for i := range units {
 			asCopy(e, cl, &units[i])
 		}
-		warnings, err = cli.Define(e, cl, c.DryRunFlag, client.JobsPath, string(units[0].ID), units)
+		warnings, err = cli.Define(e, cl, c.DryRunFlag, client.JobsPath, string(units[0].ID), units, c.Force)
 		if err == nil {
 			*out = cli.Defined(e, cl, c.DryRunFlag, client.JobsPath, string(units[0].ID), len(units))
 		}

@@ -1,6 +1,7 @@
 package recoverycmd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -91,6 +92,7 @@ type BackupCmd struct {
 	File string `arg:"" help:"The file, or - for standard output." placeholder:"FILE"`
 	PassphraseFlag
 	Replace bool `help:"Replace an existing FILE once the new backup is complete."`
+	NoKeys  bool `help:"Leave the cluster's keys out. A restore then loses every secret and agent."`
 	Verify  bool `help:"Verify FILE and describe its contents, without creating a backup."`
 }
 
@@ -99,7 +101,7 @@ func (*BackupCmd) Help() string {
 	return "The cluster keeps running. The file appears only when it is complete. See futago help --manual backup.\n\n" + cli.Examples(
 		"futago backup /mnt/backup/plant1.tar.gz --passphrase-file /root/futago.pass",
 		"futago backup /mnt/backup/plant1.tar.gz --verify",
-		"futago backup - | ssh elsewhere 'cat > plant1.tar.gz'",
+		"futago backup - --passphrase-file /root/futago.pass | ssh elsewhere 'cat > plant1.tar.gz'",
 	)
 }
 
@@ -114,10 +116,7 @@ func (c *BackupCmd) Run(e *cli.Env) error {
 	if _, err := os.Lstat(c.File); c.File != "-" && err == nil && !c.Replace {
 		return futago.Errorf(futago.CodeConflict, "%s already exists", c.File).WithAction("choose another name, or give --replace")
 	}
-	passphrase, err := c.read(e, "Passphrase for the cluster's keys (empty: leave them out): ")
-	if err == nil && passphrase != "" && c.PassphraseFile == "" {
-		err = cli.AskAgain(e, passphrase)
-	}
+	passphrase, err := c.newPassphrase(e)
 	if err != nil {
 		return err
 	}
@@ -127,9 +126,7 @@ func (c *BackupCmd) Run(e *cli.Env) error {
 	}
 	defer cl.Close()
 	header := http.Header{}
-	if passphrase == "" {
-		fmt.Fprint(e.Err, "No passphrase: the cluster's keys are left out. Give --passphrase-file to keep them.\n"+lostWithoutKeys)
-	} else {
+	if passphrase != "" {
 		header.Set("Futago-Passphrase", passphrase)
 	}
 	body, err := cl.Download(e.Ctx, "/api/v1/backup", header)
@@ -144,12 +141,36 @@ func (c *BackupCmd) Run(e *cli.Env) error {
 		return err
 	}
 	if c.File == "-" {
-		return fill(e.Out)
+		return cmp.Or(fill(e.Out), c.checkKeys(passphrase))
 	}
 	if err := atomicfile.Fill(c.File, 0o600, fill); err != nil {
 		return hostconfig.NoRoom(err, c.File)
 	}
-	return e.Print(m, func(t *aligned.Writer) { showBackup(t, m) })
+	return cmp.Or(e.Print(m, func(t *aligned.Writer) { showBackup(t, m) }), c.checkKeys(passphrase))
+}
+
+// newPassphrase returns "" if the keys are left out.
+func (c *BackupCmd) newPassphrase(e *cli.Env) (string, error) {
+	if c.NoKeys && c.PassphraseFile != "" {
+		return "", futago.Errorf(futago.CodeInvalid, "--no-keys cannot be combined with --passphrase-file")
+	}
+	if c.NoKeys {
+		return "", nil
+	}
+	passphrase, err := c.read(e, "Passphrase for the cluster's keys: ")
+	if err == nil && passphrase != "" && c.PassphraseFile == "" {
+		err = cli.AskAgain(e, passphrase)
+	}
+	return passphrase, err
+}
+
+// checkKeys fails a backup that lacks the keys unasked. It is written all the same, so that an unattended site has one.
+func (c *BackupCmd) checkKeys(passphrase string) error {
+	if passphrase != "" || c.NoKeys {
+		return nil
+	}
+	return futago.Errorf(futago.CodeConflict, "the backup was written without the cluster's keys, so a restore would lose every secret and agent").
+		WithAction("give --passphrase-file, or --no-keys to accept that")
 }
 
 func (c *BackupCmd) verify(e *cli.Env) error {

@@ -1,7 +1,6 @@
 package setupcmd
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"reflect"
@@ -66,13 +65,9 @@ func (c *SetupCmd) withDefaults(e *cli.Env, cfg config.Config) (config.Config, e
 	if c.Mode == modeJoin {
 		return chosen{timing: c.Profile != "", floating: c.Floating != nil}.inherit(cfg, c.Token)
 	}
-	if c.Profile == "" && !chosenIn(cli.DefaultConfig).timing && onVirtualMachine(e.Ctx) {
+	if c.Profile == "" && !chosenIn(cli.DefaultConfig).timing && hostconfig.OnVirtualMachine(e.Ctx) {
 		cfg.Timing.Profile = config.VM
 		fmt.Fprintln(e.Err, "This is a virtual machine, so Futago waits longer before it treats a host as failed (--profile vm).")
 	}
 	return cfg, nil
-}
-
-func onVirtualMachine(ctx context.Context) bool {
-	return hostconfig.System(ctx, "systemd-detect-virt", "--vm", "--quiet") == nil
 }

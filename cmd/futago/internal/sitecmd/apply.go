@@ -56,6 +56,7 @@ type ApplyCmd struct {
 	Directory string `arg:"" help:"Files as futago export writes them, or one of them."`
 	DryRun    bool   `help:"Validate and show the diff without changing anything."`
 	Prune     bool   `help:"Remove objects that are missing from their kind's files. Temporary silences stay."`
+	Force     bool   `help:"Also if it gives up owed work, discards a backlog or ends a silence that is in effect."`
 	ExitCode  bool   `help:"Exit with 7 if anything was changed, or would be with --dry-run."`
 }
 
@@ -100,6 +101,12 @@ func (c *ApplyCmd) Run(e *cli.Env) error {
 	ctx := warning.Once(e.Ctx) // a request repeats what the plan has said
 	plan, err := e.Secrets.NewPlan(ctx, cl, c.Directory, c.Prune)
 	if err != nil {
+		return err
+	}
+	if c.Force {
+		plan.Force()
+	}
+	if err := plan.Refusal(); err != nil {
 		return err
 	}
 	signal.Ignore(syscall.SIGPIPE) // a reader such as head must not end the command before it applies

@@ -137,7 +137,7 @@ func (c *triggerSetCmd) Run(e *cli.Env) error {
 		return futago.Errorf(futago.CodeInvalid, "no trigger is defined in these files").WithAction("see futago trigger set --help")
 	}
 	return cli.Call(e, func(cl *client.Client, out *json.RawMessage) error {
-		_, err := cli.Define(e, cl, c.DryRunFlag, client.TriggersPath, all[0].Name, all)
+		_, err := cli.Define(e, cl, c.DryRunFlag, client.TriggersPath, all[0].Name, all, false)
 		if err == nil {
 			*out = cli.Defined(e, cl, c.DryRunFlag, client.TriggersPath, all[0].Name, len(all))
 		}

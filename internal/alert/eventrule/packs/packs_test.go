@@ -96,10 +96,10 @@ func TestOnePortHasOneAlert(t *testing.T) {
 	}
 }
 
-func TestOnlyRulesWithoutARecoveryWarn(t *testing.T) {
+func TestNoRuleHasAFault(t *testing.T) {
 	for _, p := range All() {
 		for _, r := range p.Rules {
-			if got, byHand := r.Warnings(), strings.Contains(r.Message, "resolve this alert"); (got != nil) != byHand {
+			if got := append(r.Faults(), r.Warnings()...); len(got) > 0 {
 				t.Errorf("%s: got %q", r.Name, got)
 			}
 		}

@@ -73,7 +73,7 @@ func Upgraded(r eventrule.Rule) eventrule.Rule {
 		return r
 	}
 	shipped := &list[len(list)-1]
-	sameEvents := reflect.DeepEqual(r.Event, shipped.Event) && reflect.DeepEqual(r.Clear, shipped.Clear) && r.Key == shipped.Key
+	sameEvents := reflect.DeepEqual(r.Event, shipped.Event) && reflect.DeepEqual(r.Clear, shipped.Clear) && reflect.DeepEqual(r.Key, shipped.Key)
 	if !sameEvents || r.Priority == alert.Info {
 		return r
 	}

@@ -22,7 +22,7 @@ func TestEveryEarlierRuleFollows(t *testing.T) {
 			if want := placed(list[len(list)-1], &old); !reflect.DeepEqual(got, want) || !got.Disabled {
 				t.Errorf("got %+v, want %+v", got, want)
 			}
-			old.Key = "ours"
+			old.Key = new("ours")
 			if got := Upgraded(old); !reflect.DeepEqual(got, old) {
 				t.Errorf("the edited rule %s has become %+v", name, got)
 			}

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/futago"
@@ -108,6 +109,7 @@ func limitSamples() []builtInSample {
 		{"rules-overloaded", "rule sshd", alert.Critical, fact.Sentence(slow), nil},
 		{"too-many-alerts", "", alert.Critical, alertfact.Overflow.New(50000, "rule sshd", 48211), nil},
 		{"too-many-messages", "pager", alert.Critical, alertfact.OutboxFull.New("pager", "rule sshd", 850), alertfact.OutboxDrained.New()},
+		{"monitor-faulty", "queue", alert.Warning, inputfact.ShellOperator.New("|"), alertfact.MonitorCorrected.New()},
 		{"too-many-monitors", "", alert.Critical, fact.Sentence("120 pairs of monitor and node are not checked; the limit is 200000"), fact.Sentence("all monitors run")},
 		{"too-many-rule-keys", "", alert.Warning, fact.Sentence("rules track 100000 nodes and keys, so sshd on db1 is not tracked"), nil},
 		{"too-many-series", "", alert.Warning, alertfact.TooManySeries.New(200000, "monitor node-exporter", 150000), nil},

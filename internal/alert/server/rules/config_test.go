@@ -25,7 +25,7 @@ func TestOnlyAChangedRuleIsCompiled(t *testing.T) {
 		reloads  bool
 		compiles int
 	}{
-		{"silence", func() { r.Set(alert.Silences, `{"name":"s","until":"2027-01-02T00:00:00Z"}`) }, false, 0},
+		{"silence", func() { r.Set(alert.Silences, `{"name":"s","all":true,"until":"2027-01-02T00:00:00Z"}`) }, false, 0},
 		{"node", func() { r.AddNodes("web") }, true, 0},
 		{"MIB", func() { r.Set(mib.Modules, `{"name":"M"}`) }, true, 0},
 		{"calendar", func() { r.Set(kinds.Calendars, `{"name":"c","time_zone":"UTC"}`) }, true, 0},

@@ -22,6 +22,8 @@ type Status struct {
 	Hosts []HostContact `json:"hosts,omitempty"`
 	// Silent hosts have not reported for a lease and silenceGrace.
 	Silent []futago.MemberID `json:"silent,omitempty"`
+	// Virtual hosts have reported that they are virtual machines.
+	Virtual []futago.MemberID `json:"virtual,omitempty"`
 	// On has one element per group and host that reported it.
 	On []futago.GroupOnHostStatus `json:"on,omitempty"`
 	// Problems explains, by group name, why a group is not running or is unhealthy.
@@ -82,6 +84,9 @@ func (c *Coordinator) describeHost(g *Status, w *placement.World, h futago.Membe
 	}
 	if last.At.IsZero() {
 		return
+	}
+	if last.Virtual {
+		g.Virtual = append(g.Virtual, h)
 	}
 	g.Hosts = append(g.Hosts, HostContact{h, last.At.UTC()})
 	for _, on := range last.Groups {

@@ -266,11 +266,11 @@ func TestSimOlderTriggerInheritsNothing(t *testing.T) {
 	})
 }
 
-func TestSimResolvingWaivesAtOnce(t *testing.T) {
+func TestSimWaivingTakesEffectAtOnce(t *testing.T) {
 	runInbox(t, "", "", func(b *inbox) {
 		b.deliver("a.csv")
 		id := b.play("load n1")
-		resolve(b.Sim, wantSaid(b.Sim, "job-failed"))
+		waiveWorkOf(b.Sim, wantSaid(b.Sim, "job-failed"))
 		wantRefusal(b.Sim, "retry u", workfact.NoneOpen)
 		wantText(b.Sim, mustPaste(b.Sim, "retry "+id).Note, "this work was waived by")
 		_, err := paste(b.Sim, "retry "+id)
@@ -360,7 +360,7 @@ func TestSimFileThatIsGivenUpRaisesNoAlert(t *testing.T) {
 		b.deliver("a.csv", "b.csv")
 		b.play()
 		change(b.Sim, kinds.Triggers, resource.Change{Remove: "in"})
-		wantText(b.Sim, change(b.Sim, kinds.JobUnits, resource.Change{Remove: "u"}), "gives up", "b.csv")
+		wantText(b.Sim, giveUp(b.Sim, resource.Change{Remove: "u"}), "gives up", "b.csv")
 		time.Sleep(settling)
 		b.has("a", "")
 		wantNotices(b.Sim, b.ops, "job-not-started", "")

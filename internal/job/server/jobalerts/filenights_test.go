@@ -179,7 +179,7 @@ func (n *fileNights) step() {
 		n.poll()
 	case 7:
 		for _, a := range openAlerts(n.Sim, "job-failed") {
-			n.told += resolve(n.Sim, a)
+			n.told += waiveWorkOf(n.Sim, a)
 		}
 	case 8:
 		n.obey()
@@ -356,7 +356,7 @@ func (n *fileNights) rename(unit string) {
 	n.poll()
 	n.runJobs()
 	if formerUnit != n.unit {
-		n.told += change(n.Sim, kinds.JobUnits, resource.Change{Remove: formerUnit})
+		n.told += forceUnits(n.Sim, resource.Change{Remove: formerUnit})
 	}
 }
 

@@ -98,9 +98,24 @@ func change(s *tasktest.Sim, k resource.Kind, c resource.Change) (warnings strin
 	})
 }
 
-func resolve(s *tasktest.Sim, a alert.Alert) (warnings string) {
+// giveUp is change for one that loses owed work, and is therefore refused unless it is forced.
+func giveUp(s *tasktest.Sim, c resource.Change) (warnings string) {
+	s.Helper()
+	build := func(context.Context) (resource.Change, error) { return c, nil }
+	_, err := s.Editor().Change(s.Context(), kinds.JobUnits, build)
+	if futago.CodeOf(err) != futago.CodeInvalid {
+		s.Fatalf("without force: %v", err)
+	}
+	wantText(s, err.Error(), "job retry", "job waive", "--force")
+	return forceUnits(s, c)
+}
+
+func forceUnits(s *tasktest.Sim, c resource.Change) (warnings string) {
+	s.Helper()
 	return warningsOf(s, func(ctx context.Context) error {
-		return s.Services().Alerts.OperateAlerts(ctx, tasktest.Actor(), alert.Operation{Action: alert.ActionResolve, IDs: []uint64{a.ID}})
+		resource.RequestOf(ctx).Force = true
+		_, err := s.Editor().Change(ctx, kinds.JobUnits, func(context.Context) (resource.Change, error) { return c, nil })
+		return err
 	})
 }
 
@@ -295,9 +310,13 @@ func TestSimWhatIsGivenUpIsNamed(t *testing.T) {
 			s.Errorf("the alert names %s, want the oldest of %q that is owed", a.Work, ids)
 		}
 		renamed := `{"id":"u","jobs":[{"id":"b","on":"n1","run":{"command":"x"}}]}`
-		wantText(s, change(s, kinds.JobUnits, resource.Change{Set: []json.RawMessage{[]byte(renamed)}, DryRun: true}), "gives up a in", ids[1], ids[2])
-		wantText(s, change(s, kinds.JobUnits, resource.Change{Remove: "u", DryRun: true}), "gives up unfinished work (2)", ids[1], ids[2], "--missing")
-		wantText(s, resolve(s, a), "gives up unfinished work (2)", ids[1], ids[2])
+		wantText(s, giveUp(s, resource.Change{Set: []json.RawMessage{[]byte(renamed)}, DryRun: true}), "gives up a in", ids[1], ids[2])
+		wantText(s, giveUp(s, resource.Change{Remove: "u", DryRun: true}), "gives up unfinished work (2)", ids[1], ids[2], "--missing")
+		err := s.Services().Alerts.OperateAlerts(s.Context(), tasktest.Actor(), alert.Operation{Action: alert.ActionResolve, IDs: []uint64{a.ID}})
+		wantText(s, fmt.Sprint(err), "stay open", "job waive")
+		if owed := listed(s, "u"); len(owed) != 2 {
+			s.Errorf("resolving has left %+v", owed)
+		}
 	})
 }
 
@@ -306,7 +325,7 @@ func TestSimRenamedFailureIsListedAsItRuns(t *testing.T) {
 		const unit = `{"id":"u","jobs":[{"id":"%[1]s","on":"n1","run":{"command":"x"}},{"id":"report","when":{"job":"%[1]s"},"on":"n1","run":{"command":"x"}}]}`
 		problemSite(s, fmt.Sprintf(unit, "load"))
 		runUnit(s, "u", "load n1")
-		said := change(s, kinds.JobUnits, resource.Change{Set: []json.RawMessage{fmt.Appendf(nil, unit, "load2")}})
+		said := giveUp(s, resource.Change{Set: []json.RawMessage{fmt.Appendf(nil, unit, "load2")}})
 		wantText(s, said, "gives up load in", "runs the unit's new jobs: load2")
 		time.Sleep(5 * time.Second)
 		wantText(s, fact.Text(listed(s, "u")[0].Left()), "did not run: report, load2")
@@ -452,4 +471,17 @@ func TestSimOverrunIsOneWarning(t *testing.T) {
 			})
 		})
 	}
+}
+
+// waiveWorkOf gives up the work that keeps an alert open, and names it.
+func waiveWorkOf(s *tasktest.Sim, a alert.Alert) string {
+	s.Helper()
+	list, err := s.Services().Jobs.AlertWork(s.Context(), []uint64{a.ID})
+	s.Must(err)
+	for _, w := range list {
+		if w.State != "running" {
+			mustPaste(s, "waive "+w.ID)
+		}
+	}
+	return fact.Text(work.GivenUp(list))
 }

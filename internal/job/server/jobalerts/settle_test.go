@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
@@ -159,7 +158,7 @@ func TestSimMissedStartsAreResolvedTogether(t *testing.T) {
 		s.Syslog("order 1", "order 2", "order 3", "order 4")
 		wantNotices(s, ops, "job-not-started", "critical")
 		open := wantSaid(s, "job-not-started", "has not ended", "trigger.message=order", "did not run: a", "3 pieces", "futago job retry u --all")
-		s.Operate(alert.Operation{Action: alert.ActionResolve, IDs: []uint64{open.ID}})
+		waiveWorkOf(s, open)
 		wantNotices(s, ops, "job-not-started", "critical removed")
 		if len(unfinished(s, "u")) > 0 {
 			s.Errorf("got the work %+v, want none", unfinished(s, "u"))
@@ -208,13 +207,13 @@ func TestSimStartWithoutARecordIsNeverMadeUp(t *testing.T) {
 	})
 }
 
-func TestSimMissingLeavesOutAResolvedDay(t *testing.T) {
+func TestSimMissingLeavesOutAWaivedDay(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		setChain(s)
 		id, err := byHand(s, parseRun([]string{"u", "day"}))
 		s.Must(err)
 		play(s, id, "b n2")
-		s.Operate(alert.Operation{Action: alert.ActionResolve, IDs: []uint64{openAlerts(s, "job-failed")[0].ID}})
+		waiveWorkOf(s, openAlerts(s, "job-failed")[0])
 		time.Sleep(2 * time.Second)
 		id, err = byHand(s, parseRun([]string{"u", "day", "missing"}))
 		if id != "" || err != nil {

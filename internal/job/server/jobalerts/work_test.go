@@ -245,7 +245,7 @@ func TestSimAnotherDayEndsTheAcknowledgement(t *testing.T) {
 		if n.Runbook != "Call the bank" || !strings.Contains(n.Message, "business day 2027-01-03") || !strings.Contains(n.Message, "futago job retry "+n.Work) {
 			s.Errorf("got %+v, want the runbook, the day and the command", n)
 		}
-		s.Operate(alert.Operation{Action: alert.ActionResolve, IDs: []uint64{first.ID}})
+		waiveWorkOf(s, first)
 		time.Sleep(3 * time.Second)
 		if list := unfinished(s, "u"); len(list) > 0 {
 			s.Errorf("got %+v, want both days waived", list)

@@ -22,7 +22,7 @@ import (
 
 const (
 	sequence    = "destinations"
-	failedAlert = "destination-failed"
+	failedAlert = destination.FailedAlert
 	gapAlert    = "destination-gap"
 )
 

@@ -32,7 +32,7 @@ func (r *ripening) advance(sent uint64) (ripe uint64) {
 // sendRepeats follows the sent events at a distance, and sends the counts of those that no longer fold repeats.
 // It returns the next [destination.Cursor.NextRepeats].
 func (s *sender) sendRepeats(ctx context.Context) (next uint64, more bool, err error) {
-	if !s.to.Details || s.cursor.Samples {
+	if !s.to.GetsRepeats() || s.cursor.Samples {
 		return 0, false, nil
 	}
 	first, ripe := cmp.Or(s.cursor.NextRepeats, s.cursor.Last+1), s.ripening.advance(s.cursor.Last)

@@ -263,7 +263,7 @@ func (s *sender) sendEvents(ctx context.Context) (last uint64, more bool, err er
 // deliver sends events with their nodes. It hides SNMP communities, as for a viewer.
 func (s *sender) deliver(ctx context.Context, stored []futago.Event, send func(context.Context, []futago.Event) error) error {
 	nodes, err := s.replica.Repository(ctx)
-	if err == nil && s.to.Details {
+	if err == nil && s.to.HasDetails() {
 		s.client.Names, err = s.names.Get(ctx, s.replica)
 	}
 	if err != nil {

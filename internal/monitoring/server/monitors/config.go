@@ -39,7 +39,8 @@ type config struct {
 	instances []*instance // sorted by target
 	plans     map[futago.FacilityID]nodePlan
 	upgrades  upgrades
-	omitted   int // instances over the limit
+	faults    map[string]*futago.Fact // by monitor
+	omitted   int                     // instances over the limit
 	// alerting has the pairs with open alerts. Only the config before a leader's first has it.
 	alerting map[target]bool
 
@@ -199,6 +200,7 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	for _, d := range list {
 		c.monitors[d.Name] = d
 	}
+	c.faults = c.findFaults()
 	c.keys, c.vias = v.keys, c.inheritedVias(old)
 	c.devices = sync.OnceValues(func() (*deviceData, error) { return v.devices.Get(ctx, replica) })
 	c.setCredentials(credentials, old)
@@ -221,6 +223,11 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 		if err := eachProblem(ctx, replica.Records(), func(t target, _ *alert.Alert) { old.alerting[t] = true }); err != nil {
 			return err
 		}
+		faults, err := alertedFaults(ctx, replica.Records())
+		if err != nil {
+			return err
+		}
+		old.faults = faults
 	}
 	c, err := e.views.load(ctx, replica, old)
 	if err == nil && first {
@@ -257,6 +264,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 	if first || c.relayProblems() != old.relayProblems() {
 		e.signals = append(e.signals, c.relaySignal())
 	}
+	e.signals = append(e.signals, c.faultSignals(old)...)
 	e.pruneIdentities(c)
 	e.pruneEvents(c)
 	e.config.Store(c)

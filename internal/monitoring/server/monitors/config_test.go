@@ -20,7 +20,7 @@ func TestReloadFollowsWhatChanged(t *testing.T) {
 	s.Set(monitoring.Monitors, monitor, "b", 1)
 	first, err := v.load(t.Context(), s.Replica(), &config{nodes: node.New(nil, nil)})
 	s.Must(err)
-	s.Set(alert.Silences, `{"name":"s","until":"2027-01-02T00:00:00Z"}`)
+	s.Set(alert.Silences, `{"name":"s","all":true,"until":"2027-01-02T00:00:00Z"}`)
 	if v.outdated(first, s.Replica()) {
 		t.Error("a silence expands the monitors again")
 	}

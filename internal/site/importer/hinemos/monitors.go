@@ -92,7 +92,7 @@ func (m *monitor) finish() {
 		m.fail("it has no pattern that can be converted")
 	}
 	for i := range checks {
-		m.ok(checks[i].Validate())
+		m.ok(cmp.Or(checks[i].Validate(), monitoring.Monitors.CheckFaults(nil, new(checks[i].Directed()))))
 	}
 	if len(m.Rules)+len(m.rules) > eventrule.Rules.Limit {
 		m.fail("its %d rules would exceed the limit of %d", len(m.rules), eventrule.Rules.Limit)

@@ -27,7 +27,7 @@ func (m *monitor) rule(r eventrule.Rule) {
 	if r.Message != "" && r.Message != original {
 		r.Detail = original
 	}
-	if m.ok(eventrule.Rules.Validate(&r)) {
+	if m.ok(cmp.Or(eventrule.Rules.Validate(&r), eventrule.Rules.CheckFaults(nil, &r))) {
 		m.rules = append(m.rules, r)
 	}
 }

@@ -196,7 +196,7 @@ func (c *converter) add(where, name string, m monitoring.Monitor, old *monitorin
 			m.Name = ""
 		}
 	}
-	if err := monitoring.Monitors.Validate(&m); err != nil {
+	if err := cmp.Or(monitoring.Monitors.Validate(&m), monitoring.Monitors.CheckFaults(nil, new(m.Directed()))); err != nil {
 		c.note(LeftOut, where, "%v", err)
 		if old != nil {
 			c.note(Approximated, "monitor "+old.Name, "it keeps running as an earlier import created it")

@@ -31,6 +31,8 @@ type Field struct {
 	Required bool   `json:"required,omitempty"`
 	Advanced bool   `json:"advanced,omitempty"`
 	Hidden   bool   `json:"hidden,omitempty"`
+	// IsOn marks a boolean that is true unless it is written.
+	IsOn bool `json:"is_on,omitempty"`
 	// Variant marks the fields of an object of which exactly one is set.
 	Variant   bool `json:"variant,omitempty"`
 	Multiline bool `json:"multiline,omitempty"`
@@ -155,6 +157,7 @@ func (b builder) object(t reflect.Type) Field {
 		optional := strings.Contains(declared.Tag.Get("json"), ",omit") || declared.Tag.Get("required") == "false"
 		isRevision := key == "revision" // every reply has it, but a file may leave it out
 		f.Key, f.Required, f.Help = key, !optional && !isRevision, declared.Tag.Get("doc")
+		f.IsOn = declared.Tag.Get("unset") == "true"
 		f.Description = descriptionOf(t, declared)
 		if enum := declared.Tag.Get("enum"); enum != "" {
 			f.Choices = strings.Split(enum, ",")
