@@ -28,7 +28,7 @@ func TestGroups_Restore(t *testing.T) {
 
 	p.onBoth("systemctl stop futago")
 	p.once("a", "mkdir /old; mv /var/lib/futago/* /old")
-	p.once("a", "futago restore /srv/backup.tar.gz --cluster 192.0.2.1:7701 --passphrase-file /srv/pass --yes; systemctl start futago")
+	p.once("a", "futago setup restore /srv/backup.tar.gz --address 192.0.2.1 --passphrase-file /srv/pass --yes")
 	p.await("a", runsOn("spare", "a")+"; futago groups | grep -E 'web +unheard'")
 	keepsServing("the restore")
 	p.once("a", "futago groups stop web 2>/shown && exit 1; grep 'may still run on host b' /shown")

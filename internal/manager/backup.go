@@ -86,6 +86,7 @@ func (m *Manager) manifest(ses *session, im store.Image) backup.Manifest {
 		Version: version.String(), MadeBy: m.node.Member, MadeAt: m.now().UTC(),
 		Entry: im.Applied.Index, Term: im.Applied.Term, Hash: hex.EncodeToString(im.Applied.Hash[:]), DatabaseBytes: im.Bytes,
 		Directories: []string{m.node.Directory}, Users: []backup.User{}, Decisions: im.Decisions,
+		Settings: new(m.cfg.Shared()),
 	}
 	members := m.dir.Node().Members
 	for _, id := range m.ids() {

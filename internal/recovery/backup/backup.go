@@ -14,6 +14,7 @@ import (
 	"encoding/hex"
 	"time"
 
+	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/futago"
 )
 
@@ -63,6 +64,8 @@ type Manifest struct {
 	Keys bool `json:"keys"`
 	// Decisions lists what a restore will leave to an operator. Backups from before 0.6.0 have none.
 	Decisions []string `json:"decisions,omitempty"`
+	// Settings are from futago.toml. Backups from before 0.9.0 have none.
+	Settings *config.Shared `json:"settings,omitempty"`
 }
 
 // Event is one end of the history.

@@ -51,30 +51,34 @@ type Placement struct {
 
 // LoadOrCreate reads the configuration, writing a default one first where there is none.
 func (p *Placement) LoadOrCreate(e *cli.Env) (config.Config, error) {
+	cfg, exists, err := p.LoadOrDefault(e)
+	if err != nil || exists {
+		return cfg, err
+	}
+	return cfg, p.Save(cfg)
+}
+
+// LoadOrDefault reads the configuration, or returns the default one where there is none.
+func (p *Placement) LoadOrDefault(e *cli.Env) (cfg config.Config, exists bool, _ error) {
 	if _, err := os.Stat(p.Config); err == nil {
 		cfg, err := LoadConfig(e, p.Config)
 		if err != nil {
-			return cfg, err
+			return cfg, true, err
 		}
-		return cfg, checkDataDir(cfg.DataDir)
+		return cfg, true, checkDataDir(cfg.DataDir)
 	}
-	cfg := config.Default()
+	cfg = config.Default()
 	cfg.DataDir = e.Global.Dir
-	if err := checkDataDir(cfg.DataDir); err != nil {
-		return cfg, err
-	}
-	b, err := toml.Marshal(cfg)
-	if err != nil {
-		return cfg, err
-	}
-	if err = os.MkdirAll(filepath.Dir(p.Config), 0o755); err == nil {
-		err = atomicfile.Write(p.Config, b, 0o644)
-	}
-	if err != nil {
-		return cfg, futago.Errorf(futago.CodeInvalid, "the configuration %s cannot be written", p.Config).
+	return cfg, false, checkDataDir(cfg.DataDir)
+}
+
+// Save writes the configuration.
+func (p *Placement) Save(cfg config.Config) error {
+	if err := SaveConfig(p.Config, cfg); err != nil {
+		return futago.Errorf(futago.CodeInvalid, "the configuration %s cannot be written", p.Config).
 			WithAction("run this as root, or choose a writable location (--config, --dir)").Wrap(err)
 	}
-	return cfg, nil
+	return nil
 }
 
 // checkDataDir rejects a directory in which no Unix socket can be bound.

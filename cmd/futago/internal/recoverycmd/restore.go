@@ -2,6 +2,7 @@ package recoverycmd
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"os"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/failover/host"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager"
+	"github.com/futago/futago/internal/manager/repair"
 	"github.com/futago/futago/internal/recovery/backup"
 	losthistory "github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/internal/text/aligned"
@@ -24,18 +26,32 @@ type RestoreCmd struct {
 	hostconfig.Placement
 	PassphraseFlag
 	hostconfig.RegisterFlags
+	SettingsFlags
 	Witness   string `help:"Use a different register: a witness invitation or a directory on a share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR" xor:"vote"`
 	Third     bool   `help:"The third vote is a third manager now, which joins later with futago join." xor:"vote"`
 	NewKeys   bool   `help:"Generate new keys instead of using the backup's. All secrets and the enrolment of agents are lost."`
 	DryRun    bool   `help:"Read and check everything, and change nothing."`
 	Unchecked bool   `help:"Skip row checks, to restore a damaged backup as a last resort."`
 	Yes       bool   `help:"Do not ask for confirmation."`
+
+	// DefaultProfile, unless it is "", is for a backup without settings on a host without a profile.
+	DefaultProfile config.Profile `kong:"-"`
+}
+
+// Restored is the result of a restore.
+type Restored struct {
+	Cluster string
+	Entry   uint64
+	Config  config.Config
+	// NextSteps has a line for each command that follows the start of the services.
+	NextSteps string
 }
 
 // Help says when, and shows the steps.
 func (*RestoreCmd) Help() string {
 	return "Use this only if both managers are lost. If one survives, join the other host to it (futago token join). " +
-		"The managers of the old cluster must not run again; see futago help --manual backup.\n\n" + cli.Examples(
+		"The managers of the old cluster must not run again; see futago help --manual backup. " +
+		"It starts nothing: on a host with systemd, use futago setup restore.\n\n" + cli.Examples(
 		"hostA#  futago restore plant1.tar.gz --cluster hostA:7701 --dry-run",
 		"hostA#  futago restore plant1.tar.gz --cluster hostA:7701",
 		"hostA#  futago controller",
@@ -43,21 +59,38 @@ func (*RestoreCmd) Help() string {
 	)
 }
 
-// Run shows what the backup holds before it asks.
+// Run restores the data and the settings, and says how to start the manager.
 func (c *RestoreCmd) Run(e *cli.Env) error {
-	cfg, err := c.configuration(e)
-	if err != nil {
+	done, err := c.Restore(e)
+	if err != nil || c.DryRun {
 		return err
 	}
+	start := "futago controller" + c.Flag()
+	if c.Config == cli.DefaultConfig && repair.HasService(e.Ctx, service) {
+		start = "systemctl enable --now futago futago-groups"
+	}
+	fmt.Fprintf(e.Out, "Manager a of cluster %q was created in %s, with the history up to entry %d.\n\nNext:\n  %s\n%s",
+		done.Cluster, done.Config.DataDir, done.Entry, start, done.NextSteps)
+	return nil
+}
+
+// Restore shows what the backup holds before it asks. Until then it writes nothing.
+func (c *RestoreCmd) Restore(e *cli.Env) (done Restored, _ error) {
 	f, r, err := openBackup(e, c.File)
 	if err != nil {
-		return err
+		return done, err
 	}
 	defer f.Close()
 	m := r.Manifest()
+	settings, changed, err := c.settings(e, m)
+	if err != nil {
+		return done, err
+	}
+	cfg := settings.Config
+	done = Restored{Cluster: m.ClusterName, Entry: m.Entry, Config: cfg}
 	passphrase, err := c.passphrase(e, r)
 	if err != nil {
-		return err
+		return done, err
 	}
 	if passphrase == "" {
 		fmt.Fprint(e.Err, lostWithoutKeys+"\n")
@@ -72,45 +105,59 @@ func (c *RestoreCmd) Run(e *cli.Env) error {
 	case c.Witness != "":
 		choice, _, err := c.Choose(e, c.Witness, func() (string, error) { return m.ClusterName, nil })
 		if err != nil {
-			return err
+			return done, err
 		}
 		o.ThirdVote, o.Register = member.ThirdVoteRegister, choice.Encode()
 	}
 	warnOfRenaming(e, cfg)
+	own := hostconfig.HostOf(c.Cluster)
 	if c.DryRun {
-		if err := manager.CheckRestore(e.Ctx, o); err != nil {
-			return err
+		if err := cmp.Or(manager.CheckRestore(e.Ctx, o), settings.checkAddresses(own)); err != nil {
+			return done, err
 		}
-		return e.Print(m, func(t *aligned.Writer) {
+		return done, e.Print(m, func(t *aligned.Writer) {
 			showBackup(t, m)
+			settings.show(t)
 			cli.Row(t, "Dry run", "it can be restored into "+cfg.DataDir+"; nothing was changed")
 			showDecisions(t, restoreDecisions(m))
 		})
 	}
-	o.Confirm = func() error { return c.confirm(e, m) }
+	o.Confirm = func() error {
+		if err := settings.checkAddresses(own); err != nil {
+			return err
+		}
+		if err := c.confirm(e, m, &settings); err != nil || !changed {
+			return err
+		}
+		return c.Save(cfg)
+	}
 	var devices []string
 	o.NoteDevice = func(name string) { devices = append(devices, name) }
 	n, err := manager.Restore(e.Ctx, o)
-	if err != nil {
-		return err
-	}
-	dir := hostconfig.DirFlag(cfg)
-	fmt.Fprintf(e.Out, `Manager a of cluster %q was created in %s, with the history up to entry %d.
+	done.NextSteps = nextSteps(cfg, n, devices, passphrase != "")
+	return done, err
+}
 
-Next:
-  futago controller%s
-  futago token join --member b%s         the token for futago join on the other host
-`, m.ClusterName, cfg.DataDir, m.Entry, c.Flag(), dir)
+// nextSteps lists the commands that follow the start of a restored manager.
+func nextSteps(cfg config.Config, n member.Node, devices []string, hasKeys bool) string {
+	var steps strings.Builder
+	dir := hostconfig.DirFlag(cfg)
+	join := "futago setup join"
+	if len(cfg.Health.Targets) > 0 {
+		join += " --targets " + cli.Printable(strings.Join(cfg.Health.Targets, ","))
+	}
+	fmt.Fprintf(&steps, "  futago token join --member b%s         the token for %s on the other host\n", dir, join)
 	if n.ThirdVote == member.ThirdVoteManager {
-		fmt.Fprintf(e.Out, "  futago token join --member w%s         the token for the third host; nothing is written before b or w has joined\n", dir)
+		fmt.Fprintf(&steps, "  futago token join --member w%s         the token for the third host; nothing is written before b or w has joined\n", dir)
 	}
 	for _, name := range devices {
-		fmt.Fprintf(e.Out, "  futago fence-device edit %s%s         unused until you check which host it controls, and remove the line restored\n", cli.Printable(name), dir)
+		fmt.Fprintf(&steps, "  futago fence-device edit %s%s         unused until you check which host it controls, and remove the line restored\n", cli.Printable(name), dir)
 	}
-	if passphrase == "" {
-		fmt.Fprintf(e.Out, "  futago status%s         the objects whose secrets are lost: set them again, channels first, and enrol the agents again\n", dir)
+	if !hasKeys {
+		fmt.Fprintf(&steps, "  futago status%s         the objects whose secrets are lost: set them again, channels first, and enrol the agents again\n", dir)
 	}
-	return nil
+	fmt.Fprintf(&steps, "  futago status --groups%s         succeeds once the cluster and its failover groups are back\n", dir)
+	return steps.String()
 }
 
 // warnOfRenaming warns on a host that has run failover groups as b, because a restored manager is always a.
@@ -138,14 +185,19 @@ func restoreDecisions(m backup.Manifest) []string {
 	return m.Decisions
 }
 
-// configuration writes none in a dry run.
-func (c *RestoreCmd) configuration(e *cli.Env) (config.Config, error) {
-	if _, err := os.Stat(c.Config); err != nil && c.DryRun {
-		cfg := config.Default()
-		cfg.DataDir = e.Global.Dir
-		return cfg, nil
+// settings returns the host's configuration with the backup's shared settings, and whether that has to be saved.
+func (c *RestoreCmd) settings(e *cli.Env, m backup.Manifest) (r restoredSettings, changed bool, _ error) {
+	cfg, exists, err := c.LoadOrDefault(e)
+	if err != nil {
+		return r, false, err
 	}
-	return c.LoadOrCreate(e)
+	before, own := cfg, readOwn(c.Config)
+	if own.Timing == (config.Timing{}) {
+		cfg.Timing.Profile = cmp.Or(c.DefaultProfile, cfg.Timing.Profile)
+	}
+	r, err = c.restore(cfg, own, m.Settings)
+	same := fmt.Sprint(r.Shared()) == fmt.Sprint(before.Shared()) // an empty list equals none
+	return r, !exists || !same, err
 }
 
 // passphrase wants one when there are keys to open, unless the operator does
@@ -162,9 +214,10 @@ func (c *RestoreCmd) passphrase(e *cli.Env, r *backup.Reader) (string, error) {
 	return p, err
 }
 
-func (c *RestoreCmd) confirm(e *cli.Env, m backup.Manifest) error {
+func (c *RestoreCmd) confirm(e *cli.Env, m backup.Manifest, settings *restoredSettings) error {
 	t := aligned.NewWriter(e.Err)
 	showBackup(t, m)
+	settings.show(t)
 	showDecisions(t, restoreDecisions(m))
 	if err := t.Flush(); err != nil || c.Yes {
 		return err

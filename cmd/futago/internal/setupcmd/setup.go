@@ -32,7 +32,7 @@ import (
 )
 
 const (
-	modeCreate, modeJoin, modeWitness = "create", "join", "witness"
+	modeCreate, modeJoin, modeWitness, modeRestore = "create", "join", "witness", "restore"
 	// startTimeout limits the wait for a service, and tokenValidity that for another member.
 	startTimeout, tokenValidity = 3 * time.Minute, time.Hour
 	// bannerFile is shown before the login prompt. Only the VM image has it.
@@ -40,15 +40,16 @@ const (
 )
 
 type SetupCmd struct {
-	Mode string `arg:"" optional:"" enum:"ask,create,join,witness" default:"ask" help:"create a cluster, join one, or be a witness. ask starts the dialogue."`
+	Mode string `arg:"" optional:"" enum:"ask,create,join,restore,witness" default:"ask" help:"create a cluster, join one, restore one from a backup, or be a witness. ask starts the dialogue."`
+	File string `arg:"" optional:"" help:"restore: the backup." type:"existingfile" placeholder:"FILE"`
 	hostconfig.HostNetwork
 
-	Floating []netip.Prefix `help:"Floating addresses. Default for join: the cluster's." placeholder:"CIDR"`
+	Floating []netip.Prefix `help:"Floating addresses. Default for join and restore: the cluster's." placeholder:"CIDR"`
 	Targets  []string       `help:"Addresses that always respond. Default: the gateway; --isolation needs them on both managers." placeholder:"IP"`
-	Profile  string         `help:"Timing profile: fast, standard or vm. Default: the cluster's for join; otherwise the configured one, or vm on a virtual machine."`
+	Profile  string         `help:"Timing profile: fast, standard or vm. Default: the cluster's for join and restore; otherwise the configured one, or vm on a virtual machine."`
 
 	Name              string `help:"create, witness: name of the cluster."`
-	Witness           string `help:"create: the third vote is this witness or share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR" xor:"vote"`
+	Witness           string `help:"create, restore: the third vote is this witness or share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR" xor:"vote"`
 	Third             bool   `help:"create: the third vote is a third member. Waits until another member has joined." xor:"vote"`
 	Isolation         bool   `help:"create: use only two hosts. NOT SAFE if the network between them fails." xor:"vote"`
 	Fence             bool   `help:"create: use only two hosts, each of which can power the other off." xor:"vote"`
@@ -59,6 +60,7 @@ type SetupCmd struct {
 	Token string `help:"join: token from futago token join." placeholder:"fgj1.…"`
 
 	pairing
+	restoring
 
 	firewallNoted bool
 	password      string
@@ -73,6 +75,7 @@ func (*SetupCmd) Help() string {
 		"futago setup witness --name plant1",
 		"futago setup create --name plant1 --witness fgw1.… --floating 192.0.2.10/24 --admin-password-file pw",
 		"futago setup join --token fgj1.…",
+		"futago setup restore plant1.tar.gz",
 	)
 }
 
@@ -101,6 +104,12 @@ func (c *SetupCmd) setUp(e *cli.Env) error {
 		return err
 	}
 	e.Global.API, e.Global.Dir = nil, cfg.DataDir
+	if err := c.checkRestoreFlags(); err != nil {
+		return err
+	}
+	if c.Mode == modeRestore {
+		return c.restore(e, cfg)
+	}
 	if hasStarted(cfg) {
 		return c.resume(e, cfg)
 	}

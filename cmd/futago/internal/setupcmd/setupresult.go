@@ -60,7 +60,7 @@ func (c *SetupCmd) announce(e *cli.Env, cfg config.Config) error {
 	awaitsSecond := n.Founder && !hasPeer(n) && c.seal == nil && n.ThirdVote == member.ThirdVoteRegister
 	if vote == single.Address {
 		fmt.Fprintln(e.Out, "Futago runs on one host, with no redundancy.", clustercmd.SecondManagerAdvice)
-	} else if awaitsSecond {
+	} else if awaitsSecond && c.Mode != modeRestore {
 		fmt.Fprintf(e.Out, "Next: run futago setup on the second host, and join %s.\n", hostconfig.HostOf(own.Cluster))
 	}
 	return setBanner(text + hostconfig.DynamicAddressWarning(e.Ctx, hostconfig.HostOf(own.Cluster)))

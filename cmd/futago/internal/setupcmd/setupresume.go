@@ -19,8 +19,10 @@ import (
 // rejoinTimeout is how long a repeated setup waits for a leader, as after a reboot.
 const rejoinTimeout = 30 * time.Second
 
-// startServices shows the journal after a failure, because systemctl does not say why.
-func startServices(e *cli.Env) error {
+func startServices(e *cli.Env) error { return enableServices(e, "run the same command again") }
+
+// enableServices shows the journal after a failure, because systemctl does not say why. remedy is the step after a repair.
+func enableServices(e *cli.Env, remedy string) error {
 	err := hostconfig.System(e.Ctx, "systemctl", "enable", "--now", "futago", "futago-groups")
 	if err == nil {
 		return nil
@@ -29,7 +31,7 @@ func startServices(e *cli.Env) error {
 	journal.Stdout = e.Err
 	_ = journal.Run() // the error below names the command too
 	return futago.Errorf(futago.CodeInternal, "the service did not start, so the set-up is not finished").Wrap(err).
-		WithAction("see journalctl -u futago, remove the cause, and run the same command again")
+		WithAction("see journalctl -u futago, remove the cause, and %s", remedy)
 }
 
 // resume is the setup of a host whose manager has run before. It accepts only the arguments
