@@ -138,6 +138,12 @@ func (p *bootedPair) addNamespace(host string) {
 func (p *bootedPair) addHost(host, address string) {
 	p.addNamespace(host)
 	p.await("w", fmt.Sprintf("ip link add port%s up master lan type veth peer name eth0 netns %s", host, p.net+host))
+	p.install(host)
+	p.await(host, "ip addr add "+address+"/24 dev eth0; ip link set eth0 up; ip link set lo up")
+}
+
+// install boots a new system in a host's network namespace.
+func (p *bootedPair) install(host string) {
 	p.systems[host] = newContainer(p.t, map[string]string{
 		"web.yaml": webGroup, "db.yaml": strings.ReplaceAll(databaseGroup, "BIN", p.postgres),
 		"etc/passwd":            "root:x:0:0::/root:/bin/bash\nnobody:x:65534:65534::/:/bin/false\npostgres:x:500:65534::/:/bin/bash\n",
@@ -147,7 +153,6 @@ func (p *bootedPair) addHost(host, address string) {
 		"var/lib/nginx/keep":    "", "var/log/nginx/keep": "",
 	})
 	p.boot(host)
-	p.await(host, "ip addr add "+address+"/24 dev eth0; ip link set eth0 up; ip link set lo up")
 }
 
 // form creates the cluster, whose hosts are never reset.
