@@ -23,11 +23,15 @@ type NewSession struct {
 	Unit      futago.JobID      `json:"unit" doc:"The unit to run."`
 	Job       futago.JobID      `json:"job,omitempty" doc:"A job or net of the unit, ignoring its wait conditions; the default is the whole unit."`
 	Variables map[string]string `json:"variables,omitempty" doc:"Values of the unit's input variables and of trigger.NAME, by name."`
+
+	At time.Time           `json:"at,omitzero" doc:"Start once at this time, instead of now. The reply then has a trigger, and no ID."`
+	On []futago.FacilityID `json:"on,omitempty" maxItems:"1000" doc:"Jobs on scopes run only on these nodes. That finishes no work of the whole unit."`
 }
 
 // StartedSession answers a [NewSession].
 type StartedSession struct {
-	ID string `json:"id"`
+	ID      string `json:"id"`
+	Trigger string `json:"trigger,omitempty" doc:"With at: the temporary trigger that has the planned run."`
 }
 
 // Operation is the body that operates a job of a session.
@@ -58,13 +62,18 @@ func (a *API) sessionOperations(api huma.API) {
 		OperationID: "start-session", Method: http.MethodPost, Path: sessionsPath, Tags: tags, Summary: "Start a job unit, or a part of it", DefaultStatus: http.StatusCreated,
 		Description: "The session uses the unit's definition at its start.",
 	}, rest.Operates("jobs"), func(ctx context.Context, who service.Actor, in *struct{ Body NewSession }) (*created, error) {
-		started, err := a.services(ctx).Jobs.StartDays(rest.WithWarnings(ctx, server{a}), who, batch.BusinessDays{JobStart: futago.JobStart(in.Body)})
+		n := in.Body
+		req := batch.BusinessDays{JobStart: futago.JobStart{Unit: n.Unit, Job: n.Job, Variables: n.Variables}, At: n.At, On: n.On}
+		started, err := a.services(ctx).Jobs.StartDays(rest.WithWarnings(ctx, server{a}), who, req)
 		if err != nil {
 			return nil, err
 		}
+		if started.Trigger != "" {
+			return &created{Location: triggersPath + "/" + started.Trigger, Body: StartedSession{Trigger: started.Trigger}}, nil
+		}
 		id := started.Days[0].Session
 		reportOutcome(ctx, operation.Sessions(id))
-		return &created{Location: sessionsPath + "/" + id, Body: StartedSession{id}}, nil
+		return &created{Location: sessionsPath + "/" + id, Body: StartedSession{ID: id}}, nil
 	})
 	read(a, api, huma.Operation{
 		OperationID: "list-sessions", Path: sessionsPath, Tags: tags, Summary: "List job sessions",

@@ -33,7 +33,7 @@ var oneWrite = map[string]string{
 	"node set": "x --name n --scope A --var V=1", "scope set": "x --name n --add a,b --drop c", "node accept": "x",
 	"repository import": "$FILE|nodes: [{id: x}]", "repository rules set": "$FILE|rules: []", "settings set": "$FILE|{}",
 	"monitor add": "web-site x y --url http://127.0.0.1/ --set contains=c", "monitor dismiss": "t x", "monitor pause": "t x", "monitor resume": "t x", "monitor drop": "t x", "template update": "t",
-	"monitor enable": "x", "monitor disable": "x", "monitor url": "x", "trigger enable": "x", "trigger disable": "x",
+	"monitor enable": "x", "monitor disable": "x", "monitor url": "x", "trigger pause": "--for 1h", "trigger resume": "", "trigger enable": "x", "trigger disable": "x",
 	"rule add": "cisco", "mib upload": "$FILE|text", "display create": "x", "probe unload": "x p", "job queue": "x 1",
 	"calendar import": "x $FILE|2030-01-01,New Year", "certificate load": "x $FILE $FILE|text", "edit": "node x",
 	"discover accept": "1", "discover stop": "1", "series delete": "up --yes", "silence add": "--on x --for 1h",

@@ -53,6 +53,9 @@ type triggerRow struct {
 // scheduleWords returns a schedule in words if it is a common one, followed by its zone and calendar.
 func scheduleWords(s *futago.Schedule) []string {
 	text := s.Cron
+	if !s.At.IsZero() {
+		return []string{s.At.Format("2006-01-02 15:04 -07:00")}
+	}
 	if fields := strings.Fields(s.Cron); s.Every != 0 {
 		text = strings.TrimSuffix("every "+length(s.Every)+" from "+s.From, " from ")
 	} else if len(fields) == 5 {

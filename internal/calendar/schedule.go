@@ -20,6 +20,8 @@ type Schedule struct {
 	// minute fits, or, with a step of 0, at the hours and minutes that fit.
 	from int
 	step time.Duration
+	// once is the only due time, unless it is zero.
+	once time.Time
 
 	minutes, hours, monthDays, months, weekdays uint64
 	// either: where both columns for days say something, one of them is enough, as ever in crontabs.
@@ -49,6 +51,13 @@ func NewSchedule(given futago.Schedule, calendars map[string]*Calendar) (*Schedu
 	var err error
 	if s.zone, err = zone.Load(cmp.Or(given.TimeZone, home)); err != nil {
 		return nil, err
+	}
+	if !given.At.IsZero() {
+		if given.Cron+given.From != "" || given.Every != 0 {
+			return nil, futago.Errorf(futago.CodeInvalid, "at: excludes cron, every and from")
+		}
+		s.once = given.At.In(s.zone)
+		return s, nil
 	}
 	if (given.Cron == "") == (given.Every == 0) || given.Cron != "" && given.From != "" {
 		return nil, futago.Errorf(futago.CodeInvalid, "a schedule needs either cron, or every with an optional from")
@@ -150,6 +159,12 @@ func (s *Schedule) Missed(after, now time.Time, tolerance time.Duration) (late, 
 // between is Due without the calendar.
 func (s *Schedule) between(from, until time.Time) iter.Seq[time.Time] {
 	return func(yield func(time.Time) bool) {
+		if !s.once.IsZero() {
+			if !s.once.Before(from) && s.once.Before(until) {
+				yield(s.once)
+			}
+			return
+		}
 		var last time.Time
 		// What the clocks leave out at the end of a day is due when the next one begins, so
 		// the day that ends now counts.

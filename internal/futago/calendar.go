@@ -114,6 +114,8 @@ type Schedule struct {
 	// of each day on ("00:05", default "00:00"), until midnight.
 	Every Duration `json:"every,omitempty"`
 	From  string   `json:"from,omitempty"`
+	// At is the one time at which it is due, instead of Cron or Every.
+	At time.Time `json:"at,omitzero" since:"9"`
 	// Calendar, where one is named, must operate at a time for it to be due.
 	Calendar string `json:"calendar,omitempty"`
 	// TimeZone is an IANA name; default is that of the calendar, else the site's.

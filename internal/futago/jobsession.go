@@ -2,6 +2,7 @@ package futago
 
 import (
 	"maps"
+	"slices"
 	"time"
 )
 
@@ -100,6 +101,14 @@ type JobTrigger struct {
 	// is of the day of Due: of yesterday when it begins late, after midnight. One that a job
 	// started has the day of the session around it.
 	Due time.Time `json:"due,omitzero"`
+	// Nodes, which are sorted, narrow the session: a job on a scope runs only on these of its nodes.
+	Nodes []FacilityID `json:"nodes,omitzero" since:"9"`
+}
+
+// Reaches reports whether a job on a scope may run on one of its nodes.
+func (t JobTrigger) Reaches(node FacilityID) bool {
+	_, named := slices.BinarySearch(t.Nodes, node)
+	return named || len(t.Nodes) == 0
 }
 
 // JobState is how far a job has come, or its run on a node.

@@ -13,6 +13,11 @@ type Trigger struct {
 	// Start is what it starts. In texts of the variables, {{trigger.NAME}} stands for what
 	// the trigger knows; jobs can name that, too.
 	Start JobStart `json:"start"`
+	// OnlyOn narrows its starts, see [JobTrigger.Nodes].
+	OnlyOn []FacilityID `json:"only_on,omitzero" since:"9"`
+	// Temporary marks a start that an operator has ordered for later. It is not configuration, its
+	// variables are plain text, and the leader removes it after its time.
+	Temporary bool `json:"temporary,omitzero" since:"9"`
 
 	// Exactly one of these says when.
 	Schedule *Schedule     `json:"schedule,omitempty"`
@@ -102,6 +107,8 @@ type TriggerState struct {
 	LeftOut *TriggerLeftOut `json:"left_out,omitempty"`
 	// Problem is why the last start failed, "" when it did not.
 	Problem string `json:"problem,omitempty"`
+	// Withheld counts what pauses have kept it from starting since its last start.
+	Withheld uint64 `json:"withheld,omitzero" since:"9"`
 	// Changes are the planned runs that operators have changed.
 	Changes []plannedChange `json:"changes,omitzero"`
 }
@@ -144,6 +151,8 @@ type TriggerStatus struct {
 	Problem string `json:"problem,omitempty"`
 	// Warnings say where its schedule may not mean what it seems to.
 	Warnings []string `json:"warnings,omitempty"`
+	// PausedUntil is the end of its unit's current pause.
+	PausedUntil time.Time `json:"paused_until,omitzero"`
 	// Waiting counts the files that have arrived, and whose sessions have not started.
 	Waiting int `json:"waiting,omitempty"`
 }

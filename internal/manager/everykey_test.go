@@ -32,6 +32,8 @@ var keyedRequests = []struct{ id, path, body string }{
 	{"add-job", "job-additions", `{"name":"added","on":"base","command":"true","cron":"0 2 1 1 *"}`},
 	{"add-node", "repository/additions", `{"node":{"id":"added","platform":"other"}}`},
 	{"change-planned-run", "triggers/added/operate", `{"verb":"cancel","comment":"stocktaking"}`},
+	{"pause-triggers", "trigger-pause", `{"until":"$TOMORROW","comment":"closed"}`},
+	{"resume-triggers", "trigger-resume", `{}`},
 	{"start-session", "sessions", `{"unit":"added","job":"added"}`},
 	{"operate-session", "sessions/$SESSION/operate", `{"verb":"stop","comment":"enough"}`},
 	{"operate-work", "work/$SESSION/operate", `{"verb":"waive","comment":"not needed"}`},

@@ -44,7 +44,7 @@ var unrepeatedWrites = map[string]string{
 	"it operates the cluster": `confirm-clock confirm-fence drill drill-fence put-maintenance end-maintenance end-safe-mode
 		rotate-secret-key switch put-third-vote`,
 	"it operates alerts, jobs, groups or scans": `operate-alerts start-days order-runs stop-runs start-session operate-session
-		change-planned-run operate-work call-winrm put-group-host operate-group operate-real-server start-scan stop-scan`,
+		change-planned-run pause-triggers resume-triggers operate-work call-winrm put-group-host operate-group operate-real-server start-scan stop-scan`,
 	"it changes a history": "note-events purge-events replay delete-series",
 }
 

@@ -273,8 +273,11 @@ func (e *Edit) CreateScopes() { e.createsScopes = true }
 
 func (e *Edit) addMissingScopes(ids []futago.FacilityID) error {
 	for _, id := range ids {
-		if !e.createsScopes || BuiltIn(id) || e.scope(id) != nil {
+		if BuiltIn(id) || e.scope(id) != nil {
 			continue
+		}
+		if !e.createsScopes {
+			return futago.Errorf(futago.CodeNotFound, "scope %q does not exist", id).WithAction("create it first: futago scope set %s; or send create_scopes=true with the request", id)
 		}
 		if err := e.PutScope(futago.Scope{ID: id}); err != nil {
 			return err

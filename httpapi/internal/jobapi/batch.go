@@ -27,7 +27,7 @@ func batchRoutes(r routes) {
 				sessions = append(sessions, day.Session)
 			}
 		}
-		if err == nil && !in.Body.DryRun {
+		if err == nil && !in.Body.DryRun && started.Trigger == "" {
 			r.Report(ctx, operation.Sessions(sessions...))
 		}
 		return started, err

@@ -13,6 +13,7 @@ func Register(router rest.Router) {
 	r := rest.For(router, func(c rest.Caller) service.Jobs { return c.Jobs })
 	workRoutes(r)
 	batchRoutes(r)
+	pauseRoutes(r)
 	additionRoute(router)
 }
 

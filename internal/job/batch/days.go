@@ -17,6 +17,9 @@ type BusinessDays struct {
 	Time    string `json:"time,omitempty" maxLength:"5" doc:"The due time, HH:MM. Default: the schedule's first of the day, or 12:00."`
 	Trigger string `json:"trigger,omitempty" maxLength:"64" doc:"The schedule that supplies due times and variables, if the unit has several."`
 
+	At time.Time           `json:"at,omitzero" doc:"Start once at this time, instead of now. The reply names the trigger that has the planned run."`
+	On []futago.FacilityID `json:"on,omitempty" maxItems:"1000" doc:"Jobs on scopes run only on these nodes. That finishes no work of the whole unit."`
+
 	Skip []futago.JobID `json:"skip,omitempty" maxItems:"1000" doc:"Jobs to skip in these sessions."`
 
 	Again   bool `json:"again,omitempty" doc:"Run every job, also for a day whose work is unfinished."`
@@ -47,9 +50,13 @@ func (r *BusinessDays) Days() (days []time.Time, _ error) {
 
 // StartedDays answers [BusinessDays].
 type StartedDays struct {
-	ID   string       `json:"id" doc:"The first session; empty if none was started."`
-	Days []StartedDay `json:"days"`
+	ID      string       `json:"id" doc:"The first session; empty if none was started."`
+	Days    []StartedDay `json:"days"`
+	Trigger string       `json:"trigger,omitempty" doc:"With at: the temporary trigger that has the planned run."`
 }
+
+// MaxNarrowed is how many nodes a start can be narrowed to.
+const MaxNarrowed = 1000
 
 // StartedDay is what became of one requested day.
 type StartedDay struct {

@@ -27,6 +27,10 @@ func (s *session) spread(i int) {
 		return
 	}
 	nodes := s.e.world.Nodes(futago.FacilityID(on))
+	isScope := len(nodes) != 1 || nodes[0].ID != futago.FacilityID(on)
+	if isScope && len(s.Trigger.Nodes) > 0 {
+		nodes = slices.DeleteFunc(slices.Clone(nodes), func(n *futago.Node) bool { return !s.Trigger.Reaches(n.ID) })
+	}
 	next, err := s.unlisted(i, nodes)
 	if err != nil {
 		j.Detail = err.Error()

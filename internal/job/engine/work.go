@@ -122,7 +122,8 @@ func (s *session) otherDay(l link, ended *futago.SessionJob) bool {
 		}
 		other = stored.Start
 	}
-	if s.awaitsOwnDay(l, &other) {
+	isNarrower := len(other.Trigger.Nodes) > 0 && !slices.Equal(other.Trigger.Nodes, s.Trigger.Nodes) // it has not done the day's work
+	if isNarrower || s.awaitsOwnDay(l, &other) {
 		return true
 	}
 	before := s.Due().Sub(other.Due())

@@ -63,6 +63,9 @@ func (x *Trigger) changedRun(s futago.TriggerState, i int, now Now) Step {
 		return x.dropChange(s, i, fact.Text(x.describe(c)))
 	case x.obsolete(c):
 		return x.dropChange(s, i, "it is no longer in the schedule")
+	case now.Pauses.At(c.At, now.Time) != nil:
+		step.Due = x.local(c.Due)
+		step.withhold(x, now, c.At, x.dueValues(step.Due))
 	case now.Sub(c.At) > x.late:
 		step.State.Problem = fmt.Sprintf("it was due at %s, but could not be started in time", clock(x.local(c.At)))
 		step.missDue(x, []time.Time{x.local(c.Due)}, 1, workfact.TooLate.New())

@@ -17,7 +17,7 @@ import (
 // Mistakes returns why a schedule would run its unit at the wrong time or for the wrong day.
 // written is the trigger without the site's zone, as is the unit.
 func (x *Trigger) Mistakes(written *futago.Trigger, u futago.JobUnit, site sitezone.Zone, now time.Time) (list []*futago.Fact) {
-	if x.schedule == nil || x.Disabled {
+	if x.schedule == nil || x.Disabled || x.Temporary {
 		return nil
 	}
 	fallback := cmp.Or(string(site), "UTC")

@@ -11,8 +11,7 @@ import (
 )
 
 func (s *Step) miss(x *Trigger, values map[string]string, due time.Time, obstacle *futago.Fact) {
-	cause := futago.JobTrigger{Kind: x.Kind(), By: x.Name, Values: values, Due: due}
-	s.Missed = append(s.Missed, work.Miss{Cause: cause, Obstacle: obstacle})
+	s.Missed = append(s.Missed, work.Miss{Cause: x.Cause(values, due), Obstacle: obstacle})
 }
 
 // missDue notes the latest of count due times.

@@ -41,6 +41,8 @@ type Now struct {
 	Running bool
 	// EveryRun says that a late session cannot cover earlier due times, which are then missed.
 	EveryRun bool
+	// Pauses are those of the trigger's unit.
+	Pauses batch.Pauses
 }
 
 // Due looks at the schedule. A step has one session at the most, so it is asked again until
@@ -68,9 +70,20 @@ func (x *Trigger) dueUntil(s futago.TriggerState, now Now, until time.Time) Step
 	}
 	var late, lost period
 	var missed, covered []time.Time
+	var paused time.Time
 	for t := range x.schedule.Due(since.Add(1), until.Add(1)) {
+		isHandled := done(s.Done, t) || batch.IndexOf(s.Changes, t) >= 0
+		if !isHandled && now.Pauses.At(t, now.Time) != nil {
+			if lost.count+late.count == 0 {
+				paused = t
+				until = t
+			} else { // the earlier ones come first
+				until = t.Add(-1)
+			}
+			break
+		}
 		switch {
-		case done(s.Done, t), batch.IndexOf(s.Changes, t) >= 0:
+		case isHandled:
 		case now.Sub(t) > x.late:
 			lost.add(t)
 			missed = appendLatest(missed, t)
@@ -91,6 +104,10 @@ func (x *Trigger) dueUntil(s futago.TriggerState, now Now, until time.Time) Step
 	s.Seen, s.Done = until, cover(s.Done, futago.Period{From: since, Until: until})
 	s.Changes = without(s.Changes, func(c batch.Change) bool { return expired(c, until) })
 	step := Step{State: s}
+	if !paused.IsZero() {
+		step.Due = paused
+		step.withhold(x, now, paused, x.dueValues(paused))
+	}
 	if lost.count > 0 {
 		step.missed(x, "it was due %s, but could not be started in time: no session was started", lost)
 		step.missDue(x, missed, lost.count, workfact.TooLate.New())
@@ -190,6 +207,9 @@ func (x *Trigger) Next(s futago.TriggerState) (at time.Time) {
 func (x *Trigger) OnEvent(s futago.TriggerState, id uint64, at time.Time, values map[string]string, now Now) Step {
 	s.Event = id
 	step := Step{State: s}
+	if step.withhold(x, now, at, values) {
+		return step
+	}
 	if now.Sub(at) > x.late {
 		step.leave(x, now, values, fmt.Sprintf("it could not be started within %s", x.late))
 		return step
@@ -236,7 +256,7 @@ func (s *Step) start(x *Trigger, now Now, values map[string]string) {
 		s.leave(x, now, values, why)
 		return
 	}
-	s.Start, s.State.Problem = values, ""
+	s.Start, s.State.Problem, s.State.Withheld = values, "", 0
 	if x.limit.Sessions > 0 {
 		s.State.Started = append(s.State.Started, now.UTC())
 	}

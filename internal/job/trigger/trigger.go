@@ -3,6 +3,7 @@ package trigger
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/netip"
 	"path"
 	"slices"
@@ -47,6 +48,10 @@ func New(t futago.Trigger, calendars map[string]*calendar.Calendar) (*Trigger, e
 		return nil, invalid("if_busy: skip is valid only for schedules")
 	case t.IfBusy != "" && t.IfBusy != batch.SkipIfBusy && (t.IfBusy != "wait" || !t.Alone):
 		return nil, invalid("if_busy: can only be skip, or wait together with alone: true")
+	case t.Temporary && (t.Schedule == nil || t.Schedule.At.IsZero()):
+		return nil, invalid("temporary: is valid only with schedule.at")
+	case len(t.OnlyOn) > batch.MaxNarrowed:
+		return nil, invalid("only_on: has more than %d nodes", batch.MaxNarrowed)
 	case t.Each && t.Schedule == nil:
 		return nil, invalid("each: is valid only for schedules").WithAction("leave it out: each event and each file starts a session")
 	}
@@ -147,6 +152,9 @@ func (x *Trigger) Knows() []string {
 
 // checkTexts refuses variables in the texts of Start that nothing has a value for.
 func (x *Trigger) checkTexts() error {
+	if x.Temporary {
+		return nil
+	}
 	for name, text := range x.Start.Variables {
 		for _, p := range futago.ParseJobText(text) {
 			known, ok := strings.CutPrefix(p.Variable, "trigger.")
@@ -162,6 +170,10 @@ func (x *Trigger) checkTexts() error {
 // Variables returns what the unit is given when the trigger knows these values.
 func (x *Trigger) Variables(values map[string]string) map[string]string {
 	given := make(map[string]string, len(x.Start.Variables))
+	if x.Temporary {
+		maps.Copy(given, x.Start.Variables)
+		return given
+	}
 	for name, text := range x.Start.Variables {
 		var b strings.Builder
 		for _, p := range futago.ParseJobText(text) {
@@ -171,6 +183,11 @@ func (x *Trigger) Variables(values map[string]string) map[string]string {
 		given[name] = b.String()
 	}
 	return given
+}
+
+// Cause returns why the trigger starts a session, given what it knows.
+func (x *Trigger) Cause(values map[string]string, due time.Time) futago.JobTrigger {
+	return futago.JobTrigger{Kind: x.Kind(), By: x.Name, Values: values, Due: due, Nodes: slices.Sorted(slices.Values(x.OnlyOn))}
 }
 
 // Kind is that of [futago.JobTrigger].

@@ -115,7 +115,7 @@ func (d *Day) List(h *futago.SessionHead) {
 	}
 	i := slices.IndexFunc(d.Runs, func(r DayRun) bool { return r.Work == run.Work })
 	switch {
-	case run.Due.IsZero() && h.Trigger.Kind != "manual":
+	case run.Due.IsZero() && (h.Trigger.Kind != "manual" || len(h.Trigger.Nodes) > 0):
 	case i >= 0:
 		d.Runs[i].DoneIn = cmp.Or(run.DoneIn, d.Runs[i].DoneIn)
 	case len(d.Runs) < MaxDayRuns:

@@ -23,6 +23,9 @@ import (
 // DayInput is the input of a unit that uses its business day.
 const DayInput = "session.day"
 
+// nodesInput is the input of a narrowed session, which makes it other work than that of the whole unit. No variable has such a name.
+const nodesInput = "only on"
+
 var builtInInput = regexp.MustCompile(`\{\{\s*(trigger\.[\w.-]+|session\.day)\s*(?:\|[^{}]*)?\}\}`)
 
 var anyVariable = regexp.MustCompile(`\{\{\s*([\w.-]+)\s*(?:\|[^{}]*)?\}\}`)
@@ -131,10 +134,12 @@ func Inputs(s *futago.JobSession) map[string]string {
 
 // DistinctInputs returns the inputs that let two sessions of a unit run side by side. Their day and due time are not among them.
 func DistinctInputs(s *futago.JobSession) map[string]string {
-	if s.Work == nil {
-		return chosen(inputs(s, nil))
+	values := inputs(s, nil)
+	if s.Work != nil {
+		values = Inputs(s)
 	}
-	return chosen(Inputs(s))
+	delete(values, nodesInput) // their nodes may overlap
+	return chosen(values)
 }
 
 func inputs(s *futago.JobSession, uses []string) map[string]string {
@@ -145,6 +150,9 @@ func inputs(s *futago.JobSession, uses []string) map[string]string {
 		if given && !isDefault && v.Type != futago.JobTypeSecret {
 			values[v.Name] = value
 		}
+	}
+	if len(s.Trigger.Nodes) > 0 {
+		values[nodesInput] = strings.Trim(fmt.Sprint(s.Trigger.Nodes), "[]")
 	}
 	for _, name := range uses {
 		if name == DayInput {

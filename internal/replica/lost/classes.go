@@ -59,7 +59,7 @@ var Classes = []Declaration{
 		"trigger", "group", "pair", "channel", "route", "silence", "dependency", "mib", "device profile", "event rule", "guest", "destination",
 		"migration", "template origins", "template version", "upgraded monitor", "dismissed offers", "log alert start",
 	}},
-	{Undone, "Operators' requests.", []string{"maintenance", "drain", "safe mode", "work waiver", "event note", "alert request", "alert closing"}},
+	{Undone, "Operators' requests.", []string{"maintenance", "trigger pause", "drain", "safe mode", "work waiver", "event note", "alert request", "alert closing"}},
 
 	{Incomplete, "Events. futago replay imports those of the gap.", []string{
 		"events", "event_blocks", "event_spans", "zones", "unpaired", "rule", "replay", "discarded copies",

@@ -125,7 +125,7 @@ func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, 
 		if err := json.Unmarshal(doc, &head); err != nil {
 			return nil, err
 		}
-		temporary := s.kind == alert.Silences && (head.Temporary || alertSilence.MatchString(head.Name))
+		temporary := s.kind == alert.Silences && (head.Temporary || alertSilence.MatchString(head.Name)) || s.kind == kinds.Triggers && head.Temporary
 		if head.BuiltIn || temporary {
 			continue
 		}

@@ -102,6 +102,9 @@ var Triggers = resource.Declare(resource.Declaration[futago.Trigger]{
 	// Apply stores no trigger without its unit and calendar.
 	References: func(t *futago.Trigger) []resource.Ref {
 		refs := resource.JobRefs(resource.Ref{Field: "start", Class: resource.ClassJobUnit, Name: string(t.Start.Unit), Detach: resource.Remove}, t.Start.Job)
+		for _, id := range t.OnlyOn { // an emptied list would mean every node
+			refs = append(refs, resource.Ref{Field: "only_on", Class: resource.ClassFacility, Name: string(id), Optional: t.Disabled, Detach: resource.Disable(&t.Disabled)})
+		}
 		place := resource.Ref{Class: resource.ClassFacility, Optional: t.Disabled, Detach: resource.Disable(&t.Disabled)}
 		switch {
 		case t.Schedule != nil:

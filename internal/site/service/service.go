@@ -243,6 +243,9 @@ type Jobs interface {
 
 	StartDays(ctx context.Context, a Actor, req batch.BusinessDays) (batch.StartedDays, error)
 	ChangePlannedRun(ctx context.Context, a Actor, trigger string, op batch.PlanOperation) (futago.PlannedStart, error)
+	PauseTriggers(ctx context.Context, a Actor, req batch.PauseRequest) error
+	// ResumeTriggers returns the unfinished work that pauses have left.
+	ResumeTriggers(ctx context.Context, a Actor, req batch.ResumeRequest) ([]work.UnfinishedWork, error)
 	// SessionUnit returns the definition that a job session started with.
 	SessionUnit(ctx context.Context, id string) (futago.JobUnit, error)
 

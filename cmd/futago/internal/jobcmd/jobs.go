@@ -184,6 +184,9 @@ type jobsRunCmd struct {
 	Time    string  `help:"With --day: the due time. The default is the schedule's first of that day, or 12:00." placeholder:"HH:MM"`
 	Trigger string  `help:"With --day: the schedule whose run is made up, if the unit has several." placeholder:"NAME"`
 
+	At string              `help:"Start it once at this date and time (local, or RFC 3339), instead of now." placeholder:"TIME"`
+	On []futago.FacilityID `help:"Run its jobs on scopes only on these nodes." placeholder:"NODE"`
+
 	Skip    []futago.JobID `help:"With --day: jobs to leave out of this session." placeholder:"JOB"`
 	Again   bool           `xor:"repeat" help:"Run every job, also if the work is done or unfinished."`
 	Missing bool           `xor:"repeat" help:"With --day: leave out the days and jobs that are done or waived."`
@@ -192,6 +195,7 @@ type jobsRunCmd struct {
 // Help shows examples.
 func (*jobsRunCmd) Help() string {
 	return cli.Examples("futago jobs run backup --follow", "futago jobs run nightly dump --set DAY=2027-01-31 --wait",
+		"futago jobs run patch --on web1,web2 --at '2027-01-09 03:00'",
 		"futago jobs run nightly --day 2027-01-05..2027-01-08", "futago jobs run import --set trigger.path=/srv/in/a.csv") +
 		"\n\nExit codes with --wait or --follow: 0 if the session ended as normal, otherwise 1."
 }
@@ -204,6 +208,9 @@ func (c *jobsRunCmd) Run(e *cli.Env) error {
 	}
 	defer cl.Close()
 	c.Wait = c.Wait || c.Follow
+	if c.At != "" && (c.Wait || c.Day != nil) {
+		return futago.Errorf(futago.CodeInvalid, "--at excludes --wait, --follow and --day")
+	}
 	if c.Day != nil {
 		if err := c.parse(); err != nil {
 			return err
@@ -219,13 +226,19 @@ func (c *jobsRunCmd) Run(e *cli.Env) error {
 	if err := c.complete(e, cl); err != nil {
 		return err
 	}
-	continued, err := c.offerUnfinished(e, cl)
-	if continued || err != nil {
-		return err
+	req := httpapi.NewSession{Unit: c.Unit, Job: c.Job, Variables: c.Set, On: c.On}
+	if c.At != "" {
+		return c.runLater(e, cl, req)
+	}
+	if len(c.On) == 0 { // a narrowed start is other work
+		continued, err := c.offerUnfinished(e, cl)
+		if continued || err != nil {
+			return err
+		}
 	}
 	var started httpapi.StartedSession
 	// An interruption waits for the answer: nobody would know the session's name.
-	if err := cli.Order(context.WithoutCancel(e.Ctx), cl, client.SessionsPath, httpapi.NewSession{Unit: c.Unit, Job: c.Job, Variables: c.Set}, &started); err != nil {
+	if err := cli.Order(context.WithoutCancel(e.Ctx), cl, client.SessionsPath, req, &started); err != nil {
 		return err
 	}
 	if err := e.Print(started, func(t *aligned.Writer) { cli.Row(t, started.ID) }); err != nil || !c.Wait {
@@ -235,6 +248,19 @@ func (c *jobsRunCmd) Run(e *cli.Env) error {
 		return followSession(e, cl, started.ID)
 	}
 	return await(e, cl, started.ID)
+}
+
+// runLater plans the start, and prints its trigger.
+func (c *jobsRunCmd) runLater(e *cli.Env, cl *client.Client, req httpapi.NewSession) (err error) {
+	if req.At, err = cli.ParseMoment("--at", c.At); err != nil {
+		return err
+	}
+	var planned httpapi.StartedSession
+	if err := cli.Order(context.WithoutCancel(e.Ctx), cl, client.SessionsPath, req, &planned); err != nil {
+		return err
+	}
+	fmt.Fprintf(e.Err, "It starts at %s. To cancel that, run futago trigger cancel %s next\n", cli.Shortly(req.At), planned.Trigger)
+	return e.Print(planned, func(t *aligned.Writer) { cli.Row(t, planned.Trigger) })
 }
 
 type jobsQueueCmd struct {

@@ -72,9 +72,9 @@ type plannedMoveCmd struct {
 
 // Run moves the run.
 func (c *plannedMoveCmd) Run(e *cli.Env, k *kong.Context) error {
-	to, ok := textfile.Time(c.To, time.Local)
-	if _, err := cli.ParseDay(c.To); !ok || err == nil {
-		return futago.Errorf(futago.CodeInvalid, "--to: %q is not a date with a time", c.To).WithAction("write it like '2027-01-31 23:00'")
+	to, err := cli.ParseMoment("--to", c.To)
+	if err != nil {
+		return err
 	}
 	return c.operate(e, k, batch.PlanOperation{To: to})
 }

@@ -32,6 +32,8 @@ func (*TriggersCmd) Run(e *cli.Env) error {
 			switch {
 			case x.Disabled:
 				next = "disabled"
+			case !x.PausedUntil.IsZero():
+				next = "paused"
 			case !x.Next.IsZero():
 				next = cli.Shortly(x.Next)
 			}
@@ -58,6 +60,8 @@ func what(unit, job futago.JobID) string {
 // when says in short what starts a trigger's sessions.
 func when(t *futago.Trigger) string {
 	switch {
+	case t.Schedule != nil && !t.Schedule.At.IsZero():
+		return "once at " + cli.Shortly(t.Schedule.At)
 	case t.Schedule != nil:
 		text := t.Schedule.Cron
 		if text == "" {
@@ -82,7 +86,9 @@ type TriggerCmd struct {
 	Edit    cli.EditTrigger   `cmd:"" help:"Change a trigger in your editor."`
 	Remove  triggerRemoveCmd  `cmd:"" help:"Remove a trigger. Sessions that it started continue."`
 	Enable  triggerEnableCmd  `cmd:"" help:"Enable a trigger."`
-	Disable triggerDisableCmd `cmd:"" help:"Pause a trigger until it is enabled, also through set and apply."`
+	Disable triggerDisableCmd `cmd:"" help:"Disable a trigger until it is enabled, also through set and apply."`
+	Pause   triggerPauseCmd   `cmd:"" help:"Pause all triggers, or those of some units, until a time."`
+	Resume  triggerResumeCmd  `cmd:"" help:"End that pause, and list the starts that were missed."`
 	Plan    triggerPlanCmd    `cmd:"" help:"List the upcoming scheduled starts."`
 
 	Hold    plannedJobCmd  `cmd:"" help:"Hold one planned run, or one of its jobs, until it is released."`

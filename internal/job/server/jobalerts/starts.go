@@ -25,6 +25,9 @@ func (r *round) followStart(x *work.Record) {
 		}
 		return
 	}
+	if before == "" && fact.Is(x.Obstacle, workfact.WasPaused) { // an operator has asked for that
+		return
+	}
 	if before == "" && x.SpansLoss() { // job-unknown covers it, and job-failed a failure that an agent remembers
 		return
 	}

@@ -88,7 +88,7 @@ func (w *surroundings) warnings(st futago.TriggerStatus, now time.Time) []string
 		return nil
 	}
 	list := cronWarnings(st.Schedule.Cron)
-	if st.Next.IsZero() && !st.Disabled && st.Problem == "" {
+	if st.Next.IsZero() && !st.Disabled && !st.Temporary && st.Problem == "" {
 		list = append(list, "it is not due within ten years")
 	}
 	name := w.zone.Or(cmp.Or(st.Schedule.TimeZone, w.definition(st.Schedule.Calendar).TimeZone))

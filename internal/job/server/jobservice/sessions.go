@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/job/engine"
 	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/server/scheduler"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/service"
@@ -27,6 +28,14 @@ func (s Service) StartDays(ctx context.Context, a service.Actor, req batch.Busin
 	r, err := s.request(a)
 	if err != nil {
 		return out, err
+	}
+	if len(req.On) > 0 {
+		if err := s.RequireVersion(ctx, clusterversion.V9); err != nil {
+			return out, err
+		}
+	}
+	if !req.At.IsZero() {
+		return s.startLater(ctx, a, r, req)
 	}
 	out, proposals, err := s.Scheduler.StartByHand(ctx, r, req)
 	var warnings []*futago.Fact

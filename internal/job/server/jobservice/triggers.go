@@ -130,6 +130,10 @@ func (s Service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 	for i := range waiting {
 		files[waiting[i].Cause.By]++
 	}
+	pauses, err := s.pauses(ctx)
+	if err != nil {
+		return nil, err
+	}
 	states, err := replica.Store.TriggerStates(ctx)
 	secrets := secretNamesOf(w.units)
 	old := s.oldAgents(ctx, all)
@@ -148,6 +152,11 @@ func (s Service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 		}
 		st.Problem = cmp.Or(st.Problem, w.ended(t, cmp.Or(st.Next, s.Env.Now())))
 		st.Warnings = append(w.warnings(st, s.Env.Now()), st.Warnings...)
+		pause := pauses.Of(t.Start.Unit).At(s.Env.Now())
+		if pause != nil {
+			st.PausedUntil = pause.Until
+			st.Warnings = append(st.Warnings, pauseText(pauses, t.Start.Unit, s.Env.Now().UTC()))
+		}
 		if t.File != nil {
 			unchecked := old.Warning(w.nodes.Nodes(t.File.On)...)
 			if unchecked != nil {
@@ -274,6 +283,10 @@ func (s Service) PlanTriggers(ctx context.Context, from, until time.Time, limit 
 	if err != nil {
 		return p, err
 	}
+	pauses, err := s.pauses(ctx)
+	if err != nil {
+		return p, err
+	}
 	limited := limit.Each > 0
 	all = slices.DeleteFunc(all, func(t futago.Trigger) bool { return limited && !slices.Contains(limit.Triggers, t.Name) })
 	for _, t := range all {
@@ -287,7 +300,7 @@ func (s Service) PlanTriggers(ctx context.Context, from, until time.Time, limit 
 			if problem != nil {
 				start.Problem = problem.Error()
 			} else {
-				start.Problem = cmp.Or(start.Problem, w.unfitChange(t.Start, state, at), w.skipped(t.Start, at), w.ended(t, at))
+				start.Problem = cmp.Or(start.Problem, pauseText(pauses, t.Start.Unit, start.At), w.unfitChange(t.Start, state, at), w.skipped(t.Start, at), w.ended(t, at))
 			}
 			p.Starts = append(p.Starts, start)
 		}

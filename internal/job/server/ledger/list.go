@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
@@ -45,7 +46,7 @@ func (l Ledger) List(ctx context.Context, unit futago.JobID) (list []work.Unfini
 		if w.Obstacle == nil && file.state == FileGone {
 			w.Obstacle = workfact.Gone.New("")
 		}
-		if w.Obstacle == nil && e.IsArrival() && e.First == "" {
+		if w.Obstacle == nil && (e.IsArrival() || fact.Is(e.Obstacle, workfact.WasPaused)) && e.First == "" {
 			w.Obstacle = e.Obstacle
 		}
 		list = append(list, w)

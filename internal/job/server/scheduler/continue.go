@@ -21,7 +21,7 @@ func members(replica *task.Replica) work.Members { return replica.Machine.Index(
 
 // nextAttempt prepares a session with a record's inputs, and with the definition of an earlier one if that is not nil.
 func (s *Scheduler) nextAttempt(ctx context.Context, r Request, of *work.Record, like *batch.Session) (futago.JobSession, error) {
-	cause := futago.JobTrigger{Kind: "manual", By: r.User, Values: of.Cause.Values, Due: of.Due}
+	cause := futago.JobTrigger{Kind: "manual", By: r.User, Values: of.Cause.Values, Due: of.Due, Nodes: of.Cause.Nodes}
 	if like != nil {
 		js := like.Start
 		js.ID, js.StartedAt, js.Trigger, js.After, js.Alone = sessionID(r.ID), s.env.Now().UTC(), cause, "", false

@@ -23,8 +23,13 @@ func ManualStarts(ctx context.Context, replica *task.Replica, req batch.Business
 	if err != nil {
 		return nil, err
 	}
+	nodes, err := Narrowing(replica, &u, req)
+	if err != nil {
+		return nil, err
+	}
 	if req.Day == "" {
 		m, err := Unscheduled(&u, req.JobStart, now)
+		m.Cause.Nodes = nodes
 		return []Manual{m}, cmp.Or(err, m.checkValues(&u))
 	}
 	days, errDays := req.Days()
@@ -46,6 +51,9 @@ func ManualStarts(ctx context.Context, replica *task.Replica, req batch.Business
 			return nil, err
 		}
 		m.Day = day.Format(time.DateOnly)
+		if nodes != nil {
+			m.Cause.Nodes = nodes
+		}
 		list = append(list, m)
 	}
 	if !slices.ContainsFunc(list, func(m Manual) bool { return !m.LeftOut }) {
@@ -63,7 +71,7 @@ func schedulesOf(ctx context.Context, replica *task.Replica, u *futago.JobUnit, 
 		return nil, err
 	}
 	all = slices.DeleteFunc(all, func(t futago.Trigger) bool {
-		return t.Schedule == nil || t.Start.Unit != u.ID || req.Trigger != "" && t.Name != req.Trigger ||
+		return t.Schedule == nil || t.Temporary || t.Start.Unit != u.ID || req.Trigger != "" && t.Name != req.Trigger ||
 			batch.Find(batch.Find(&u.Job, t.Start.Job), cmp.Or(req.Job, u.ID)) == nil
 	})
 	if req.Trigger != "" && len(all) == 0 {
@@ -143,6 +151,7 @@ func (p *makeUp) start(day time.Time) (Manual, error) {
 	given := x.Variables(m.Cause.Values)
 	maps.Copy(given, m.Variables)
 	m.Variables, m.schedule = given, x
+	m.Cause.Nodes = x.Cause(nil, due).Nodes
 	m.Note += " by trigger " + x.Name + []string{", which has no run on this day", "", ", which has further runs on this day (see --time)"}[count]
 	if own := due.In(p.home).Format(time.DateOnly); own != due.Format(time.DateOnly) {
 		m.Note += "; in the unit's time zone that is " + own

@@ -209,9 +209,13 @@ func (s *Scheduler) prepare(ctx context.Context, replica *task.Replica, id comma
 		if err != nil {
 			return none, err
 		}
+		js.Trigger.Nodes = parent.Start.Trigger.Nodes
 		if parent.Start.ClusterVersion >= clusterversion.V3 {
 			js.Day = parent.Start.Day // also if the units' time zones differ
 		}
+	}
+	if err := skipOtherScopes(nodes, &js); err != nil {
+		return js, err
 	}
 	js.Work, err = ledger.Ledger{Replica: replica}.Identify(ctx, &js) // before the dates replace their variables
 	if err != nil {

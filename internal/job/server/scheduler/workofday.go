@@ -115,7 +115,7 @@ func (k *knownWork) candidates(ctx context.Context, js *futago.JobSession, start
 	}
 	mayBe := func(cause futago.JobTrigger) bool {
 		switch {
-		case cause.Run != "":
+		case cause.Run != "", !slices.Equal(cause.Nodes, js.Trigger.Nodes):
 			return false
 		case cause.Due.IsZero():
 			return cause.Kind == "manual"

@@ -62,7 +62,7 @@ func (r *Runner) recordArrival(ctx context.Context, f foundFile) (err error) {
 		return err
 	}
 	values := a.FileValues(&f.FileFound)
-	miss := work.Miss{Cause: futago.JobTrigger{Kind: "file", By: a.Name, Values: values}}
+	miss := work.Miss{Cause: a.Cause(values, time.Time{})}
 	switch {
 	case f.replaced:
 		miss.Obstacle = workfact.Replaced.New()
@@ -253,6 +253,10 @@ func (r *Runner) attach(ctx context.Context, a *activeTrigger, arrival string, j
 func (r *Runner) judge(ctx context.Context, a *activeTrigger, x *work.Record) (missed bool, _ error) {
 	file, errFile := ledger.Ledger{Replica: r.replica}.FileState(ctx, x)
 	losses, errLosses := work.ReadLosses(ctx, r.replica.Records())
+	pauses, err := r.pausesOf(ctx, a)
+	if err != nil {
+		return false, err
+	}
 	switch {
 	case x.Obstacle != nil, x.Start == work.Unknown:
 	case losses.Precedes(x.Unit, x.Since): // the lost history may have run it
@@ -263,6 +267,8 @@ func (r *Runner) judge(ctx context.Context, a *activeTrigger, x *work.Record) (m
 		x.Obstacle = workfact.Gone.New("")
 	case a == nil || a.File == nil:
 		x.Obstacle = workfact.WasRemoved.New(x.Cause.By)
+	case pauses.At(x.Since, r.clock()) != nil:
+		x.Obstacle = workfact.WasPaused.New(a.Name)
 	case x.Since.Before(a.state.Seen): // which is when the trigger was last enabled
 		x.Obstacle = workfact.WasDisabled.New(a.Name)
 	default:

@@ -38,6 +38,7 @@ type Runner struct {
 	scheduler *scheduler.Scheduler
 	notify    func(...futago.FacilityID)
 	stored    *task.View[*compiledSet]
+	pauses    *task.View[[]batch.Pause]
 	sources   task.Sources // stored and the nodes
 
 	mu                task.Mutex // guards the fields below; held throughout a state transition
@@ -74,7 +75,8 @@ func New(env task.Env, jobs *scheduler.Scheduler, notify func(...futago.Facility
 	stored := watchTriggers()
 	return &Runner{
 		env: env, scheduler: jobs, notify: notify, stored: stored, sources: task.From(stored, task.Nodes),
-		skips: map[string]*skips{}, mu: task.NewMutex(), wake: make(chan struct{}, 1),
+		pauses: task.WatchAll(batch.StoredPauses),
+		skips:  map[string]*skips{}, mu: task.NewMutex(), wake: make(chan struct{}, 1),
 	}
 }
 
@@ -124,6 +126,9 @@ func (r *Runner) evaluate(ctx context.Context, replica *task.Replica) (next time
 			if err := r.fireDue(ctx, a); err != nil {
 				return next, err
 			}
+		}
+		if err := r.removeSpent(ctx, a, now); err != nil {
+			return next, err
 		}
 		if !a.next.IsZero() && (next.IsZero() || a.next.Before(next)) {
 			next = a.next
@@ -290,6 +295,9 @@ func (r *Runner) fireDue(ctx context.Context, a *activeTrigger) error {
 // now returns the time and, if the trigger forbids overlap, whether its last session is open.
 func (r *Runner) now(ctx context.Context, a *activeTrigger) (now trigger.Now, err error) {
 	now.Time = r.clock()
+	if now.Pauses, err = r.pausesOf(ctx, a); err != nil {
+		return now, err
+	}
 	if a.IfBusy == batch.SkipIfBusy {
 		open, err := r.replica.Store.Sessions(ctx, futago.SessionQuery{Unit: a.Start.Unit, Open: true, Limit: 1})
 		now.Running = len(open.Sessions) > 0
@@ -309,6 +317,15 @@ func (r *Runner) now(ctx context.Context, a *activeTrigger) (now trigger.Now, er
 	return now, err
 }
 
+// pausesOf returns the pauses of a trigger, which may be nil.
+func (r *Runner) pausesOf(ctx context.Context, a *activeTrigger) (batch.Pauses, error) {
+	if a == nil {
+		return nil, nil
+	}
+	all, err := r.pauses.Get(ctx, r.replica)
+	return batch.Pauses(all).Of(a.Start.Unit), err
+}
+
 // commit proposes a state transition and the session it starts. e is nil, or the entry with its
 // file or arrival. The caller holds mu.
 func (r *Runner) commit(ctx context.Context, a *activeTrigger, step trigger.Step, e *command.StepTrigger) error {
@@ -316,7 +333,7 @@ func (r *Runner) commit(ctx context.Context, a *activeTrigger, step trigger.Step
 	e = cmp.Or(e, &command.StepTrigger{})
 	e.State = step.State
 	e.State.Step = a.state.Step + 1
-	cause := futago.JobTrigger{Kind: a.Kind(), By: a.Name, Values: step.Start, Due: step.Due}
+	cause := a.Cause(step.Start, step.Due)
 	propose := func(id command.ID) error {
 		if err := r.reportMisses(ctx, e, a, step, work.Owed); err != nil {
 			return err

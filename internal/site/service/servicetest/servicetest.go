@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
@@ -261,4 +262,10 @@ func (Empty) RecordClaim(context.Context, service.Actor) error { return nil }
 
 func (Empty) Switchover(context.Context, uint64, futago.MemberID) (futago.Progress, error) {
 	return futago.Progress{}, errNone
+}
+
+func (Empty) PauseTriggers(context.Context, service.Actor, batch.PauseRequest) error { return errNone }
+
+func (Empty) ResumeTriggers(context.Context, service.Actor, batch.ResumeRequest) ([]work.UnfinishedWork, error) {
+	return nil, nil
 }
