@@ -172,6 +172,22 @@ func TestPlant_Tasks(t *testing.T) {
 	p.await("w", sambaAnswers)
 }
 
+// TestPlant_SwitchReplies switches over at the floating address. Each reply arrives, and its repetition changes nothing.
+func TestPlant_SwitchReplies(t *testing.T) {
+	p := newPlant(t)
+	for round, to := range []string{"b", "a", "b"} {
+		order := fmt.Sprintf("%s -X POST -H 'Idempotency-Key: round %d' -w '%%{http_code}'", p.atFloatingAddress("switch"), round)
+		reply, err := p.try("w", order)
+		if err != nil || !strings.Contains(reply, `"outcome":"running"`) || !strings.HasSuffix(reply, "202") {
+			t.Fatalf("round %d: %v, %s", round, err, reply)
+		}
+		outcome := regexp.MustCompile(`outcomes/[^"]+`).FindString(reply)
+		p.await("w", p.atFloatingAddress(outcome+"&wait=5s")+" | grep succeeded")
+		p.await("w", order+" | grep -x 204")
+		p.await("a", isFull+"; futago status -o json | jq -e '.leader == \""+to+`" and .last_switch.cause == "planned"'`)
+	}
+}
+
 // serveTasks does what the script asks for, until it has succeeded.
 func (p *bootedPair) serveTasks() (kills int, rebooted string) {
 	p.t.Helper()

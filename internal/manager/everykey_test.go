@@ -282,3 +282,29 @@ func TestOperationsCanBeAwaited(t *testing.T) {
 	until := time.Now().Add(time.Hour).Format(time.RFC3339)
 	standby.awaited(200, "PUT", fmt.Sprintf("maintenance/%s?wait=30s", standby.at), fmt.Sprintf(`{"until":%q}`, until), futago.OutcomeSucceeded)
 }
+
+func TestListsHaveLinksAndTakeOn(t *testing.T) {
+	admin := newAdmin(t)
+	for _, id := range []string{"n1", "n2", "n3"} {
+		admin.do(200, "PUT", "nodes/"+id, fmt.Sprintf(`{"id":%q,"platform":"linux"}`, id))
+	}
+	admin.do(200, "PUT", "scopes/TWO", `{"id":"TWO","nodes":["n1","n3"]}`)
+	admin.do(201, "POST", "runs", `{"nodes":["n1","n2","n3"],"command":"true"}`)
+	var nodes []string
+	for path := "runs?on=TWO&limit=1"; path != ""; {
+		text, header := admin.do(200, "GET", path, "")
+		var page futago.RunPage
+		admin.s.must(json.Unmarshal([]byte(text), &page))
+		for _, r := range page.Runs {
+			nodes = append(nodes, string(r.Facility))
+		}
+		path = strings.TrimSuffix(strings.TrimPrefix(header.Get("Link"), "<"), `>; rel="next"`)
+	}
+	if slices.Sort(nodes); fmt.Sprint(nodes) != "[n1 n3]" {
+		t.Errorf("the pages have the runs on %v", nodes)
+	}
+	for _, list := range []string{"nodes", "agents", "events", "alerts", "runs", "monitor-status"} {
+		admin.do(200, "GET", list+"?on=TWO", "")
+	}
+	admin.do(422, "GET", "runs?on=absent", "")
+}
