@@ -1769,6 +1769,10 @@ components:
         again:
           description: Run every job, also for a day whose work is unfinished.
           type: boolean
+        at:
+          description: Start once at this time, instead of now. The reply names the trigger that has the planned run.
+          format: date-time
+          type: string
         day:
           description: The business day, or the first of a range. Without it, new work starts now.
           format: date
@@ -1789,6 +1793,18 @@ components:
         missing:
           description: Leave out the days that owe nothing.
           type: boolean
+        "on":
+          description: Jobs on scopes run only on these nodes. That finishes no work of the whole unit.
+          items:
+            description: Id of a node or a scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          maxItems: 1000
+          type:
+            - array
+            - "null"
         skip:
           description: Jobs to skip in these sessions.
           items:
@@ -1821,6 +1837,31 @@ components:
           type: object
       required:
         - unit
+      type: object
+    BatchPauseRequest:
+      additionalProperties: false
+      properties:
+        comment:
+          maxLength: 200
+          type: string
+        units:
+          description: The units whose triggers pause. The default is all, also those that are added later.
+          items:
+            description: ID of a job or a job unit.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+          maxItems: 1000
+          type:
+            - array
+            - "null"
+        until:
+          description: When they resume by themselves, within 400 days.
+          format: date-time
+          type: string
+      required:
+        - until
       type: object
     BatchPlanOperation:
       additionalProperties: false
@@ -1858,6 +1899,22 @@ components:
           type: string
       required:
         - verb
+      type: object
+    BatchResumeRequest:
+      additionalProperties: false
+      properties:
+        units:
+          description: The units whose pauses end. The default is every pause.
+          items:
+            description: ID of a job or a job unit.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+          maxItems: 1000
+          type:
+            - array
+            - "null"
       type: object
     BatchStartedDay:
       properties:
@@ -1908,6 +1965,9 @@ components:
           type: string
         outcome_url:
           description: The path at which either manager reports the outcome. It takes wait.
+          type: string
+        trigger:
+          description: "With at: the temporary trigger that has the planned run."
           type: string
       required:
         - id
@@ -6545,6 +6605,16 @@ components:
           type: string
         kind:
           type: string
+        nodes:
+          items:
+            description: Id of a node or a scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
         run:
           type: string
         values:
@@ -9378,12 +9448,28 @@ components:
     NewSession:
       additionalProperties: false
       properties:
+        at:
+          description: Start once at this time, instead of now. The reply then has a trigger, and no ID.
+          format: date-time
+          type: string
         job:
           description: A job or net of the unit, ignoring its wait conditions; the default is the whole unit.
           maxLength: 64
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
+        "on":
+          description: Jobs on scopes run only on these nodes. That finishes no work of the whole unit.
+          items:
+            description: Id of a node or a scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          maxItems: 1000
+          type:
+            - array
+            - "null"
         unit:
           description: The unit to run.
           maxLength: 64
@@ -12032,6 +12118,10 @@ components:
     Schedule:
       additionalProperties: false
       properties:
+        at:
+          description: The one time at which it is due, instead of cron or every.
+          format: date-time
+          type: string
         calendar:
           description: A time is due only while this calendar operates.
           type: string
@@ -12919,6 +13009,9 @@ components:
           type: string
         outcome_url:
           description: The path at which either manager reports the outcome. It takes wait.
+          type: string
+        trigger:
+          description: "With at: the temporary trigger that has the planned run."
           type: string
       required:
         - id
@@ -14052,6 +14145,17 @@ components:
         name:
           description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
+        only_on:
+          description: Jobs on scopes run only on these of their nodes.
+          items:
+            description: Id of a node or a scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
         paused:
           description: An operator has disabled it. That is not configuration, so it outlasts apply.
           type: boolean
@@ -14070,6 +14174,9 @@ components:
         start:
           $ref: "#/components/schemas/JobStart"
           description: What it starts.
+        temporary:
+          description: An operator has ordered this one start. It is not configuration, and is removed a day after its time.
+          type: boolean
       required:
         - name
         - start
@@ -14239,9 +14346,25 @@ components:
           format: date-time
           readOnly: true
           type: string
+        only_on:
+          description: Jobs on scopes run only on these of their nodes.
+          items:
+            description: Id of a node or a scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
         paused:
           description: An operator has disabled it. That is not configuration, so it outlasts apply.
           type: boolean
+        paused_until:
+          description: When the current pause of its unit's triggers ends.
+          format: date-time
+          readOnly: true
+          type: string
         problem:
           description: Why it cannot start a session.
           readOnly: true
@@ -14265,6 +14388,9 @@ components:
         start:
           $ref: "#/components/schemas/JobStart"
           description: What it starts.
+        temporary:
+          description: An operator has ordered this one start. It is not configuration, and is removed a day after its time.
+          type: boolean
         waiting:
           description: The number of files that have arrived, and whose sessions have not started.
           format: int64
@@ -42476,6 +42602,67 @@ paths:
       tags:
         - accounts
       x-futago-role: admin
+  /api/v1/trigger-pause:
+    post:
+      description: What they would have started becomes unfinished work, without an alert. Starts by hand and open sessions continue. Requires the role operator.
+      operationId: pause-triggers
+      parameters:
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - nightly-4711
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/BatchPauseRequest"
+        required: true
+      responses:
+        "204":
+          description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Pause all triggers, or those of some units, until a time
+      tags:
+        - jobs
+      x-futago-permission: jobs:operate
+      x-futago-role: operator
   /api/v1/trigger-plan:
     get:
       description: In time order. When next is set, the plan continues from there. Requires the role viewer.
@@ -42544,6 +42731,75 @@ paths:
         - jobs
       x-futago-permission: triggers:read
       x-futago-role: viewer
+  /api/v1/trigger-resume:
+    post:
+      description: None of that starts until it is retried. After a pause has ended by itself, this only lists. Requires the role operator.
+      operationId: resume-triggers
+      parameters:
+        - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - nightly-4711
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/BatchResumeRequest"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/WorkUnfinishedWork"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: End the pause of triggers, and list what they have missed
+      tags:
+        - jobs
+      x-futago-permission: jobs:operate
+      x-futago-role: operator
   /api/v1/triggers:
     get:
       description: Each with when it is due next, the last session that it started, and what prevents it from starting any. Requires the role viewer.

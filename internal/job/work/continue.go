@@ -28,9 +28,20 @@ type Plan struct {
 // Members returns the nodes of a node or scope.
 type Members func(futago.FacilityID) []*futago.Node
 
+// within returns the members that a session with this cause reaches.
+func (all Members) within(cause futago.JobTrigger) Members {
+	if len(cause.Nodes) == 0 {
+		return all
+	}
+	return func(target futago.FacilityID) []*futago.Node {
+		return slices.DeleteFunc(slices.Clone(all(target)), func(n *futago.Node) bool { return n.ID != target && !cause.Reaches(n.ID) })
+	}
+}
+
 // Continue makes a prepared session an attempt at the record that runs only what is owed. The
 // session begins with the results and values of the other jobs.
 func (r *Record) Continue(s *futago.JobSession, members Members) Plan {
+	members = members.within(s.Trigger)
 	r.Repeat(s)
 	s.Work.Continues = true
 	undone := r.Undone(&s.Unit)

@@ -61,6 +61,7 @@ type Evidence struct {
 // and a failure is an ordinary one. A job without a record stays unknown.
 func (r *Record) Weigh(e Evidence) {
 	r.doubtBranches(e.Unit)
+	e.Members = e.Members.within(r.Cause)
 	w := weighing{Evidence: e, record: r, byJob: map[futago.JobID][]Outcome{}}
 	for _, o := range e.Outcomes {
 		w.byJob[o.Job] = append(w.byJob[o.Job], o)

@@ -95,10 +95,10 @@ func TestSimStartLater(t *testing.T) {
 			s.Fatalf("got the sessions %+v", started)
 		}
 		wantRan(s, play(s, started[0].ID), "[note db1 web web2]")
-		time.Sleep(25 * time.Hour)
+		time.Sleep(62 * time.Minute)
 		left, err := s.Replica().Store.Triggers(s.Context())
 		if err != nil || len(left) > 0 || len(sessionsOfUnit(s, "patch")) != 1 {
-			s.Errorf("a day later: %+v, %v", left, err)
+			s.Errorf("an hour later: %+v, %v", left, err)
 		}
 	})
 }

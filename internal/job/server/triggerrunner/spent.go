@@ -10,7 +10,7 @@ import (
 )
 
 // spentKept is how long a temporary trigger is still listed, with its session, after it was due.
-const spentKept = 24 * time.Hour
+const spentKept = time.Hour
 
 // removeSpent removes a temporary trigger that has nothing left to start. The caller holds mu.
 func (r *Runner) removeSpent(ctx context.Context, a *activeTrigger, now time.Time) error {
