@@ -14175,7 +14175,7 @@ components:
           $ref: "#/components/schemas/JobStart"
           description: What it starts.
         temporary:
-          description: An operator has ordered this one start. It is not configuration, and is removed a day after its time.
+          description: An operator has ordered this one start. It is not configuration, and is removed an hour after its time.
           type: boolean
       required:
         - name
@@ -14389,7 +14389,7 @@ components:
           $ref: "#/components/schemas/JobStart"
           description: What it starts.
         temporary:
-          description: An operator has ordered this one start. It is not configuration, and is removed a day after its time.
+          description: An operator has ordered this one start. It is not configuration, and is removed an hour after its time.
           type: boolean
         waiting:
           description: The number of files that have arrived, and whose sessions have not started.
