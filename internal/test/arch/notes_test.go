@@ -67,6 +67,7 @@ var remainingNotes = map[string]map[string]string{
 	},
 	onlyReports: {
 		"cmd/futago/internal/groupcmd/fence.go":             "the state of a fence device",
+		"cmd/futago/internal/recoverycmd/settings.go":       "the settings of a backup that a restore leaves out",
 		"cmd/futago/internal/sitecmd/importalertmanager.go": "what an import approximates",
 		"httpapi/console/define.go":                         "the settings of a job",
 		"internal/alert/notify/smtp.go":                     "the recipients of a test",

@@ -61,7 +61,7 @@ func (c *SetupCmd) restore(e *cli.Env, cfg config.Config) error {
 		SettingsFlags:  recoverycmd.SettingsFlags{Floating: c.Floating, NoFloating: c.NoFloating, Hooks: c.Hooks, Targets: c.Targets, Profile: c.Profile},
 		Witness:        c.Witness, Third: c.Third, NewKeys: c.NewKeys, DryRun: c.DryRun, Yes: c.Yes,
 	}
-	if onVirtualMachine(e.Ctx) {
+	if hostconfig.OnVirtualMachine(e.Ctx) {
 		r.DefaultProfile = config.VM
 	}
 	done, err := r.Restore(e)
