@@ -70,6 +70,7 @@ type Alert struct {
 	Forwarded  map[string]string `json:"forwarded,omitzero" doc:"The variables and series labels that Alertmanager channels got with it."`
 	Explainers []Explainer       `json:"explainers,omitzero" doc:"The alerts that would report the same fault. It is withheld from the channels that get one of them."`
 	Condition  PartCondition     `json:"condition,omitzero" doc:"The fault of a device's part that it is about. A node's alerts with the same condition are one problem."`
+	Ties       []Tie             `json:"ties,omitzero" since:"9" doc:"The other ports that fail with its own. Their alerts are told as one."`
 	ReportedBy uint64            `json:"reported_by,omitzero" doc:"The alert with the same condition that stands for this one."`
 	// Protections is never stored; see [Protections].
 	Protections []Protection `json:"protections,omitzero" doc:"The rules that delay its messages now. Only a request for one alert has them."`
@@ -116,6 +117,7 @@ type Alert struct {
 	History []Entry  `json:"history,omitempty"`
 
 	onset    time.Time // see [Signal.Onset]; only the leader that got the signal knows it
+	fromHost bool      // see [Signal.FromHost]
 	reposted bool      // its sender has posted it to this leader
 	toldAt   time.Time // of its first message, if it was stored below version 3, without clocks
 	// settlesAt ends its hold after the maintenance of its node.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/futago"
 )
@@ -21,6 +22,9 @@ const BatteryTest PartCondition = "battery-test"
 
 // Restart is the condition of a device that has just restarted.
 const Restart PartCondition = "restart"
+
+// Overload is the condition of a UPS whose load is too high. It has the OID of that alarm in the UPS-MIB.
+const Overload PartCondition = sensorPrefix + "1.3.6.1.2.1.33.1.6.3.8"
 
 // pollWait is how long the alert of an event waits for its poll, if its condition [PartCondition.AwaitsPoll].
 const pollWait = 10 * time.Second
@@ -130,8 +134,8 @@ func (s *State) setCondition(a *Alert, sig Signal) {
 
 // tellPeers has the next Plan evaluate the peers of an alert whose state has changed.
 func (s *State) tellPeers(a *Alert) {
-	peers := s.conditions.of(a.Node, a.Condition)
-	if len(peers) < 2 {
+	peers := s.conditions.peersOf(a)
+	if len(peers) < 2 && !a.Condition.isLink() { // another port may be tied to it
 		return
 	}
 	s.policy.dependencies.outdated = true
@@ -164,7 +168,7 @@ func reports(peer, a *Alert) bool {
 
 // peerCauses returns a cause for each peer that stands for an alert now.
 func (p *policy) peerCauses(a *Alert) (causes []*cause) {
-	for _, peer := range p.dependencies.conditions.of(a.Node, a.Condition) {
+	for _, peer := range p.dependencies.conditions.peersOf(a) {
 		if reports(peer, a) {
 			causes = append(causes, &cause{hold: holdCauseOpen, reason: peer.Name + " reports this fault", parts: [][]*Alert{{peer}}, sameFault: true})
 		}
@@ -254,10 +258,10 @@ func (s *State) endWithPoll(a *Alert, now time.Time, sig Signal) {
 	s.endEvents(now, sig)
 }
 
-// endFormerCondition ends the events of a sensor's fault when a poll shows a milder one in its place,
-// as when a UPS changes from its battery to its bypass.
+// endFormerCondition ends the events of a part's fault when a poll shows a milder one in its place,
+// as when a UPS changes from its battery to its bypass, or a link returns at a lower speed.
 func (s *State) endFormerCondition(a *Alert, now time.Time, former PartCondition) {
-	if a.Source == FromMonitor && former.IsSensor() && former != a.Condition {
+	if a.Source == FromMonitor && (former.IsSensor() || former.isLink()) && former != a.Condition {
 		s.endEvents(now, Signal{Subject: a.Subject, Condition: former, Priority: OK}.Saying(former.Over()))
 	}
 }
@@ -287,16 +291,44 @@ func (p *policy) awaitsPoll(a *Alert) bool {
 	return a.Source == FromRule && a.Condition.AwaitsPoll() && !passed(p.now, a.Since.Add(pollWait), pollWait)
 }
 
-// endBatteryTest ends the alerts of the events that a test has caused. Channels that have not heard of them never will.
-func (s *State) endBatteryTest(now time.Time, sig Signal) {
-	for _, a := range s.conditions.of(sig.Node, OnBattery) {
+// weighPoll applies a signal that only says what a poll has found of a condition. It reports false for any other.
+func (s *State) weighPoll(now time.Time, sig Signal) bool {
+	switch sig.Kind {
+	case Polled:
+		s.endEvents(now, sig)
+	case Excused:
+		s.excuseEvents(now, sig)
+	case Expected:
+		s.expect(now, sig)
+	case Seen:
+		s.completeEvents(sig)
+	default:
+		return false
+	}
+	return true
+}
+
+// completeEvents adds what a poll has measured to the alerts of a condition's events that have yet to be sent.
+func (s *State) completeEvents(sig Signal) {
+	for _, a := range s.conditions.of(sig.Node, sig.Condition) {
+		isComplete := a.Fact != nil && fact.Find(a.Fact, alertfact.Reserve) != nil
+		if a.Source == FromRule && a.Open() && len(a.Notified) == 0 && !isComplete {
+			a.say(sig.Saying(fact.All(Said(a.Source, a.Message, a.Fact), sig.Fact)))
+			s.touch(a)
+		}
+	}
+}
+
+// excuseEvents ends the alerts of a condition's events. Channels that have not heard of them never will.
+func (s *State) excuseEvents(now time.Time, sig Signal) {
+	for _, a := range s.conditions.of(sig.Node, sig.Condition) {
 		if a.Source != FromRule {
 			continue
 		}
 		if a.Open() {
 			s.closeUnsignalled(a, now, Resolved, sig.Fact)
 		}
-		if a.Hold == holdParentCheck || !now.After(a.Since.Add(pollWait)) {
+		if len(a.Notified)+len(a.Closed) == 0 {
 			s.withhold(a, now, withholding{hold: holdCauseOpen, reason: sig.Message})
 		}
 	}

@@ -244,8 +244,9 @@ func (p *policy) ownCause(i int, a *Alert) (c *cause, waits bool) {
 	case p.marksHostDown(a): // it would wait for itself
 		return c, false
 	}
-	// An event or a measured value shows that the node was up, so it need not wait.
-	return c, c != nil || a.Source == FromMonitor && !measured
+	// An event, a measured value or a result of its own agent shows that the node was up, so it need not wait.
+	wasUp := a.Source != FromMonitor || measured || a.fromHost && !ofService
+	return c, c != nil || !wasUp
 }
 
 // marksHostDown reports whether an alert is one by which its whole node is taken for down.

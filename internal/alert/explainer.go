@@ -8,8 +8,8 @@ import (
 // MaxExplainerWait is the longest time for which an alert waits for its explainer to open.
 const MaxExplainerWait = 2 * time.Minute
 
-// maxExplainers is how many one alert keeps.
-const maxExplainers = 4
+// MaxExplainers is how many one alert keeps.
+const MaxExplainers = 4
 
 // Explainer is the subject of another alert that would report the same fault. The source of an alert names its
 // explainers, and the engine withholds the alert from each channel that gets one of them, as a dependency does.
@@ -27,7 +27,7 @@ type Explainer struct {
 // setExplainers gives an alert the explainers of a signal. A monitor reports one lasting problem again and
 // again, which starts no new wait unless the problem gets worse.
 func (s *State) setExplainers(a *Alert, list []Explainer, isNews bool) {
-	list = slices.Clone(list[:min(len(list), maxExplainers)])
+	list = slices.Clone(list[:min(len(list), MaxExplainers)])
 	for i := range list {
 		list[i].Subject = list[i].Subject.Clipped()
 		k := slices.IndexFunc(a.Explainers, func(old Explainer) bool { return old.Subject == list[i].Subject })

@@ -58,7 +58,7 @@ func (s *State) countFlap(a *Alert, now time.Time) {
 	f.At = append(f.At, now)
 	f.At = f.At[max(0, len(f.At)-flapCount):]
 	s.recordFailures(f)
-	a.Flapping = len(f.At) >= flapCount
+	a.Flapping = len(f.At) >= flapCount || a.Condition.isLink() && len(f.At) >= linkFlapCount
 	if a.Flapping {
 		s.log(a, now, fmt.Sprintf("flapping: it stays open until it has been healthy for %s", flapQuiet))
 	}

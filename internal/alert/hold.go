@@ -85,6 +85,8 @@ func (s *State) withheld(p *policy, a *Alert, routes []*Route) withholding {
 		return withholding{hold: holdParentCheck, reason: "waiting in case the node or its parents are down"}
 	case p.awaitsPoll(a):
 		return withholding{hold: holdParentCheck, reason: "waiting for a poll of the device"}
+	case p.awaitsRelapse(a):
+		return withholding{hold: holdParentCheck, reason: "waiting in case the link's earlier alert continues"}
 	case waiting != nil:
 		return w.alsoAwaiting(waiting, explainer, channels)
 	}

@@ -62,6 +62,10 @@ type Signal struct {
 	Condition PartCondition
 	// Finding says that a check which an upgrade has added or changed has found this when it first ran.
 	Finding bool
+	// Ties are the conditions that have the same cause.
+	Ties []Tie
+	// FromHost says that the node's own agent has delivered the result, so the node is up.
+	FromHost bool
 	// JustEnabled says that the port of a lost link was shut down until now.
 	JustEnabled bool
 }
@@ -85,7 +89,18 @@ const (
 	Claim
 	// Polled only says that a poll has found the signal's [PartCondition] over. It ends the alerts of the events up to Onset.
 	Polled
+	// Excused only says that a poll has found a harmless cause of the condition's events. It ends their alerts, unsent if it can.
+	Excused
+	// Expected only says that the condition's events are harmless for the time in Expire, unless the UPS loses its input.
+	Expected
+	// Seen only says that a poll has found the condition too. Its fact completes the messages of the events.
+	Seen
 )
+
+// reportsProblem reports whether the signal can open an alert.
+func (s Signal) reportsProblem() bool {
+	return !s.Priority.Closes() && s.Priority != Info && (s.Kind == Current || s.Kind == Again)
+}
 
 // System returns the signal of a built-in alert.
 func System(name, key string, p Priority, f *futago.Fact) Signal {

@@ -204,7 +204,7 @@ func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 			shown.hold = holdCalendar
 		}
 	}
-	waiting = w.hold == holdParentCheck || p.postponed(a, w.hold)
+	waiting = w.hold == holdParentCheck || p.postponed(a, w.hold) || p.settles(a)
 	if peak := s.peakNotices(p, a, shown.hold); len(peak) > 0 {
 		list, shown = withPeak(list, peak), withholding{}
 	} else if a.Peak != nil && !waiting {
@@ -296,7 +296,7 @@ func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, with
 			list = append(list, due{alert: a, route: r, channel: n.Channel, reason: "reminder", at: p.now})
 		}
 	}
-	if len(list) == 0 && !a.Open() { // regardless of silences and calendars
+	if len(list) == 0 && !a.Open() && !p.settles(a) && !p.needsNoEnd(a, n.Channel) { // regardless of silences and calendars
 		return s.endNotice(p, a, n.Channel, append([]*Route{last}, routes...))
 	}
 	slices.SortStableFunc(list, func(x, y due) int { return x.at.Compare(y.at) })

@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"maps"
 	"slices"
 	"time"
 )
@@ -16,6 +17,7 @@ const longestRestart = time.Hour
 
 var (
 	whileNegotiating = withholding{hold: holdPlanned, reason: "the port has just been enabled; waiting for its link"}
+	afterBatteryTest = withholding{hold: holdPlanned, reason: "a test has drained the battery"}
 	afterPlannedWork = withholding{hold: holdPlanned, reason: "the device restarted during a silence or maintenance"}
 )
 
@@ -30,7 +32,9 @@ func (s *State) planned(p *policy, a *Alert) withholding {
 		if !a.NoData && !isOverdue && slices.ContainsFunc(s.conditions.of(a.Node, Restart), wasAnnounced) {
 			return afterPlannedWork
 		}
-	case a.Source == FromRule && a.Hold == holdPlanned && !passed(p.now, a.Since.Add(NegotiationTime), NegotiationTime):
+	case a.Source == FromRule && s.isExpected(p.now, a):
+		return afterBatteryTest
+	case a.Source == FromRule && a.Condition.isLink() && a.Hold == holdPlanned && !passed(p.now, a.Since.Add(NegotiationTime), NegotiationTime):
 		return whileNegotiating
 	}
 	return withholding{}
@@ -50,4 +54,19 @@ func (s *State) noteRestart(now time.Time, node string) {
 			s.withhold(a, now, withholding{})
 		}
 	}
+}
+
+// expect notes until when a condition's events are harmless. A poll renews that, so only the leader's memory has it.
+func (s *State) expect(now time.Time, sig Signal) {
+	maps.DeleteFunc(s.expected, func(_ conditionKey, until time.Time) bool { return !until.After(now) })
+	if s.expected == nil {
+		s.expected = map[conditionKey]time.Time{}
+	}
+	s.expected[conditionKey{sig.Node, sig.Condition}] = now.Add(sig.Expire)
+}
+
+func (s *State) isExpected(now time.Time, a *Alert) bool {
+	return s.expected[conditionKey{a.Node, a.Condition}].After(now) && !slices.ContainsFunc(s.conditions.of(a.Node, OnBattery), func(other *Alert) bool {
+		return other.Open() && !s.policy.awaitsPoll(other)
+	})
 }

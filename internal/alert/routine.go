@@ -23,6 +23,8 @@ type Traits struct {
 	Job bool
 	// Command says that it runs a program.
 	Command bool
+	// Stateless says that people only read its messages, so one that needs no action needs no end.
+	Stateless bool
 	// Acknowledges says that its messages have links to acknowledge.
 	Acknowledges bool
 	// Ownerless says that its format cannot name who took an alert.

@@ -229,6 +229,10 @@ func (s *State) addNotices(now time.Time, m *Delivery, group []due) {
 			if o.Repeats > next && !job && !d.route.Strict {
 				n.saying(alertfact.Unnotified.New(Said(n.Source, n.Message, n.Fact), o.Repeats-next, a.ID))
 			}
+			if isLast := o.Repeats == a.Repeats && !d.peak; isLast && !a.Open() && s.traits[m.Channel].Stateless {
+				a.Closed = append(a.Closed, m.Channel) // the message says that it is already over
+				break
+			}
 			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, NoData: n.NoData, Owner: n.Owner, Group: n.Group, At: now, Repeats: o.Repeats, Delivery: m.Number})
 			a.Notified[len(a.Notified)-1].Outdated = s.outdates(a, o.Message)
 		}

@@ -33,12 +33,7 @@ const (
 // signal applies one signal.
 func (s *State) signal(now time.Time, sig Signal) {
 	sig = s.bounded(sig)
-	if sig.Kind == Polled && sig.Condition == BatteryTest {
-		s.endBatteryTest(now, sig)
-		return
-	}
-	if sig.Kind == Polled {
-		s.endEvents(now, sig)
+	if s.weighPoll(now, sig) {
 		return
 	}
 	a := s.alertOf(sig)
@@ -47,6 +42,9 @@ func (s *State) signal(now time.Time, sig Signal) {
 		if !s.weighEvent(a, now, sig) {
 			return
 		}
+	}
+	if a == nil {
+		a = s.resume(now, sig)
 	}
 	if a != nil {
 		sig = s.withinMemory(a, sig)
@@ -115,7 +113,7 @@ func (s *State) bounded(sig Signal) Signal {
 
 // changeOf names what a signal does to an alert, which is nil if none is open. The earlier rule wins.
 func (s *State) changeOf(a *Alert, sig Signal, again bool) change {
-	reportsProblem := !sig.Priority.Closes() && (sig.Kind == Current || sig.Kind == Again)
+	reportsProblem := sig.reportsProblem()
 	switch {
 	case sig.Priority == Info:
 		return informed
@@ -239,7 +237,8 @@ func (s *State) update(a *Alert, now time.Time, sig Signal, c change, again bool
 	}
 	s.adopt(a, now, sig)
 	s.setCondition(a, sig)
-	if c == improved {
+	s.setTies(a, sig)
+	if c == improved || condition.isLink() {
 		s.endFormerCondition(a, now, condition)
 	}
 	if c == opened || c == worsened || a.Source != FromMonitor {
@@ -298,7 +297,7 @@ func (s *State) adopt(a *Alert, now time.Time, sig Signal) {
 	a.Exact = sig.Exact
 	a.Detail = sig.Detail
 	a.Unit = sig.Unit
-	a.Healthy = false
+	a.Healthy, a.fromHost = false, sig.FromHost
 	a.Count++
 	if !sig.NoData {
 		a.Answered = sig.Answered

@@ -52,6 +52,8 @@ type State struct {
 	open       map[Subject]*Alert            // by [Alert.SignalledAs]
 	critical   map[string]map[Subject]*Alert // by node
 	conditions conditions
+	// expected has until when the events of some conditions are harmless.
+	expected   map[conditionKey]time.Time
 	outbox     map[string]*queue // by channel
 	usage      map[string]usage
 	failures   map[Subject]failures

@@ -49,7 +49,7 @@ func (m *Monitor) Advice(p Problem) *futago.Fact {
 	}
 	breach := fact.Find(p.Fact, alertfact.Breaches...)
 	switch {
-	case fact.Find(p.Fact, alertfact.SignInRejected, alertfact.PasswordNeeded, alertfact.NeedsHBALine, alertfact.OnlyOnLocalhost, alertfact.NoContainerRuntime) != nil: // it has its own
+	case fact.Find(p.Fact, alertfact.SignInRejected, alertfact.AccountRefused, alertfact.PasswordNeeded, alertfact.NeedsHBALine, alertfact.OnlyOnLocalhost, alertfact.NoContainerRuntime) != nil: // it has its own
 		return nil
 	case p.NoData:
 		return alertfact.Advice(m.shippedQuery().noData)
@@ -65,6 +65,7 @@ func (m *Monitor) Advice(p Problem) *futago.Fact {
 var selfAdvising = append([]*fact.Kind{
 	alertfact.OtherDevice, alertfact.UnverifiedDevice, alertfact.UnitMissing, alertfact.PoolDamaged, alertfact.BondLinkUnused,
 	alertfact.FileSystemErrors, alertfact.RedisLacksReplicas, alertfact.PortsVanished, alertfact.PortVanished, alertfact.SNMPUserRejected,
+	alertfact.SpeedFell,
 }, alertfact.UnitFaults...)
 
 // sharedAdvice is for the metrics that mean the same in each type of check.
@@ -77,6 +78,8 @@ func (m *Monitor) thresholdAdvice(metric string) string {
 		return cmp.Or(query.exceeded, m.shippedName())
 	case metric == dumpMetric && query.dump != "":
 		return query.dump
+	case metric == waitMetric && query.wait != "":
+		return query.wait
 	case !t.defines(metric):
 		return ""
 	}

@@ -14,6 +14,9 @@ var _ = declare(Type{
 	Name:     "snmp",
 	validate: func(c *Check) error { return c.SNMP.validate() },
 	chooseAdvice: func(m *Monitor, p Problem) string {
+		if fact.Find(p.Fact, alertfact.DeviceRestarted) != nil {
+			return "device-restart"
+		}
 		if p.Key == "" {
 			return "snmp-down"
 		}
@@ -32,6 +35,7 @@ func declareTable(t *Type, c *Check) {
 		t.Metrics = []string{"uptime_seconds"}
 		t.identity = FromSNMP
 		t.ShowsRestarts = true
+		t.rewrite = (*State).withRestartAfterOutage
 	case "processes":
 		t.Metrics = []string{"count"}
 	case "cpu":
@@ -51,7 +55,7 @@ func declareTable(t *Type, c *Check) {
 		t.Metrics = strings.Fields(SensorMetrics)
 		t.optional = everyMetric
 		t.missing = noDataUntilAccepted(alertfact.SensorVanished) // many devices omit a part that is dead or pulled
-		t.rewrite = (*State).withUnreadParts
+		t.rewrite = func(s *State, p *Policy, r Result) Result { return s.withUnreadParts(p, s.withBatteryTest(r)) }
 		t.runsOut = []string{"charge_percent", "level_percent", "runtime_minutes"}
 		t.ListsSensors = true
 		t.failureAdvice, t.thresholdAdvice = "sensor", "sensor"

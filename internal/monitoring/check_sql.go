@@ -23,6 +23,8 @@ var _ = declare(Type{
 		switch {
 		case fact.Find(p.Fact, alertfact.ReplicaPaused) != nil:
 			return "replica-paused"
+		case fact.Find(p.Fact, alertfact.ClientRefused) != nil:
+			return "database-refuses"
 		case p.Key == "" && (m.shippedQuery().failed == "" || fact.Find(p.Fact, alertfact.ColumnDiffers) == nil):
 			return "database-down"
 		}
@@ -86,7 +88,12 @@ type shippedQuery struct {
 	exceeded, failed string
 	// dump names the advice for the threshold of dumpMetric, if the query has that.
 	dump string
+	// wait does so for waitMetric.
+	wait string
 }
+
+// waitMetric is for how long a client has waited for a lock or a synchronous standby.
+const waitMetric = "wait_seconds"
 
 // dumpMetric is the age of the oldest transaction that the server shows as a dump's.
 const dumpMetric = "dump_seconds"
@@ -94,17 +101,17 @@ const dumpMetric = "dump_seconds"
 // shippedQueries are by the name of the monitor, which also names the advice for its threshold.
 var shippedQueries = map[string]shippedQuery{
 	"postgresql-connections":  {metric: "used_percent", measure: "connections"},
-	"postgresql-transactions": {metric: "oldest_seconds", measure: "oldest-transaction", noData: "postgresql-hidden", dump: "postgresql-dump"},
+	"postgresql-transactions": {metric: "oldest_seconds", measure: "oldest-transaction", noData: "postgresql-hidden", dump: "postgresql-dump", wait: "postgresql-wait"},
 	"postgresql-replication":  {metric: "lag_seconds", measure: "replication-lag", noData: "postgresql-not-streaming", failed: "postgresql-replication"},
 	"postgresql-databases":    {metric: "wraparound_percent", measure: "transaction-ids"},
 	"postgresql-archiving":    {failed: "postgresql-archiving"},
 	"postgresql-slots":        {metric: "retained_bytes", measure: "slot", failed: "postgresql-slot-lost"},
 	"mariadb-connections":     {metric: "used_percent", measure: "connections"},
-	"mariadb-transactions":    {metric: "oldest_seconds", measure: "oldest-transaction", dump: "mariadb-dump"},
+	"mariadb-transactions":    {metric: "oldest_seconds", measure: "oldest-transaction", dump: "mariadb-dump", wait: "mariadb-wait"},
 	"mariadb-databases":       {noData: "mariadb-hidden"},
 	"mariadb-replication":     {metric: "lag_seconds", measure: "replication-lag", exceeded: "replica-lag", failed: "replica-stopped"},
 	"mysql-connections":       {metric: "used_percent", measure: "connections", exceeded: "mariadb-connections"},
-	"mysql-transactions":      {metric: "oldest_seconds", measure: "oldest-transaction", exceeded: "mariadb-transactions", dump: "mariadb-dump"},
+	"mysql-transactions":      {metric: "oldest_seconds", measure: "oldest-transaction", exceeded: "mariadb-transactions", dump: "mariadb-dump", wait: "mariadb-wait"},
 	"mysql-databases":         {noData: "mariadb-hidden"},
 	"mysql-replication":       {metric: "lag_seconds", measure: "replication-lag", exceeded: "replica-lag", failed: "replica-stopped"},
 }

@@ -103,6 +103,8 @@ func (s *State) judgeLink(p *Policy, item *Item, port *Port) {
 	item.Port.link = p.linkAlerts(item, port, item.Outcome == Down && i.hasLoss())
 	port.Quiet = item.Port.link == LinkQuiet
 	item.lost = item.Outcome == Down || item.Outcome == Pending
+	s.judgeUsage(p, item, i)
+	judgeSpeed(item, port, i)
 	switch {
 	case item.Outcome != Down || !i.used:
 	case port.Quiet:

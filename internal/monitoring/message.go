@@ -49,6 +49,8 @@ func (m *Monitor) measureOf(metric string) *futago.Fact {
 		return alertfact.Measure(m.shippedQuery().measure)
 	case metric == dumpMetric && m.shippedQuery().dump != "":
 		return alertfact.Measure("dump")
+	case metric == waitMetric && m.shippedQuery().wait != "":
+		return alertfact.Measure("wait")
 	case !m.Type().defines(metric):
 		return nil
 	case metric == "used_percent":
@@ -76,6 +78,8 @@ func (p *Policy) describe(item Item, b breach) *futago.Fact {
 		return alertfact.DiskFree.New(metric, item.Key, value, limit, item.size())
 	case metric == "certificate_days" && b.Value.Value < 0:
 		return alertfact.CertificateExpired.New(metric, item.Key, item.certificateEnd(), item.CertificateOf)
+	case metric == "certificate_days" && b.Value.Value < 1:
+		return alertfact.CertificateHoursLeft.New(metric, item.Key, daysLeft(24*b.Value.Value), item.certificateEnd(), item.CertificateOf)
 	case metric == "certificate_days":
 		return alertfact.CertificateLeft.New(metric, item.Key, daysLeft(b.Value.Value), b.side().New(number(b.limit)), item.certificateEnd(), item.CertificateOf)
 	}

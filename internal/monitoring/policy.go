@@ -75,6 +75,18 @@ func (p *Policy) ThresholdsOf(key string) Thresholds {
 	return all
 }
 
+// thresholdsFor returns those that apply to an item now.
+func (p *Policy) thresholdsFor(item *Item) Thresholds {
+	all := p.ThresholdsOf(item.Key)
+	switch {
+	case item.CertificateLife > 0:
+		return all.withinLifetime(item.CertificateLife)
+	case p.Kind.ListsPorts:
+		return p.portThresholds(item, all)
+	}
+	return all
+}
+
 // Verdict is an item after thresholds.
 type Verdict struct {
 	Key       string         `json:"key"`
@@ -172,7 +184,7 @@ func (p *Policy) judgeOutcome(item Item, used bool) Verdict {
 // It adds the metrics that keep an alert open to exceeded.
 func (p *Policy) judgeThresholds(item Item, open *problem, exceeded *[]string) (worst alert.Priority, reasons []*futago.Fact) {
 	worst = alert.OK
-	thresholds := p.ThresholdsOf(item.Key)
+	thresholds := p.thresholdsFor(&item)
 	if len(thresholds) == 0 || item.Empty || item.Inapplicable {
 		return worst, nil
 	}

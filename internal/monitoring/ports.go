@@ -20,7 +20,18 @@ type PortFacts struct {
 	// Important says that its device, its neighbour or its time in use makes it so.
 	Important bool `json:"important,omitempty"`
 
+	// Neighbour is the system name that LLDP gives. FarPort, FarDescription, Bundle and Uplink are those of [Cabling].
+	Neighbour      string `json:"neighbour,omitempty"`
+	FarPort        string `json:"far_port,omitempty"`
+	FarDescription string `json:"far_description,omitempty"`
+	Bundle         string `json:"bundle,omitempty"`
+	Uplink         bool   `json:"uplink,omitempty"`
+	// Speed is in bits per second, or 0 if it is unknown.
+	Speed float64 `json:"speed,omitempty"`
+
 	link LinkAlerts
+	// brieflyBusy says that its usage has been beyond the threshold for too short a time to count.
+	brieflyBusy bool
 }
 
 // ShutPort is an interface that an administrator has shut down.
@@ -47,7 +58,9 @@ const maxAlias = 100
 // boundParts enforces the limits of what a result says about a device's parts.
 func (i *Item) boundParts() {
 	i.Index, i.Port.Description = Clip(i.Index, maxName), Clip(i.Port.Description, maxName)
-	i.Port.Alias = Clip(i.Port.Alias, maxAlias)
+	for _, text := range []*string{&i.Port.Alias, &i.Port.Neighbour, &i.Port.FarPort, &i.Port.FarDescription, &i.Port.Bundle} {
+		*text = Clip(*text, maxAlias)
+	}
 	i.Shut, i.Chassis = i.Shut[:min(len(i.Shut), MaxItems)], i.Chassis[:min(len(i.Chassis), MaxChassis)]
 	for n, port := range i.Shut {
 		i.Shut[n] = ShutPort{Clip(port.Name, maxName), Clip(port.Index, maxName), Clip(port.Description, maxName)}
@@ -70,6 +83,9 @@ type Port struct {
 	Important bool `json:"important,omitempty"`
 	// Quiet says that the monitor leaves it out, or raises no alert for its link.
 	Quiet bool `json:"quiet,omitempty"`
+	// Speed is the one that it is expected to have, in bits per second.
+	Speed float64 `json:"speed,omitempty"`
+	Cabling
 }
 
 // portPresence is what the latest result has shown of a port. The zero value is an item.

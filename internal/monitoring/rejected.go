@@ -8,9 +8,12 @@ import (
 	"github.com/futago/futago/internal/fact/alertfact"
 )
 
-// WarnsOf reports whether an item is a rejected account, and the monitor makes that a warning.
+// WarnsOf reports whether an item is a refused account, or a rejected one that the monitor makes a warning.
 func (m *Monitor) WarnsOf(item Item) bool {
-	return m.Rejected == alert.Warning && item.SignIn == Denied && fact.Find(item.Fact, alertfact.SignInRejected, alertfact.PasswordNeeded) != nil
+	if item.SignIn != Denied {
+		return false
+	}
+	return item.Outcome == Degraded || m.Rejected == alert.Warning && fact.Find(item.Fact, alertfact.SignInRejected, alertfact.PasswordNeeded) != nil
 }
 
 // withRejection makes a rejected account a warning if the monitor says so. So it does after an outage that was

@@ -114,6 +114,8 @@ type Item struct {
 	SizeBytes uint64 `json:"size_bytes,omitempty"`
 	// CertificateEnd is the Unix time to which certificate_days counts. An older relay omits it.
 	CertificateEnd int64 `json:"certificate_end,omitempty"`
+	// CertificateLife is for how many days that certificate is valid in all. An older relay omits it.
+	CertificateLife float64 `json:"certificate_life,omitempty"`
 	// CertificateOf is the site or port that has presented the certificate. An older relay omits it.
 	CertificateOf string `json:"certificate_of,omitempty"`
 	// LongName is the name that Key abbreviates, for include and exclude. An older agent omits it.
@@ -182,6 +184,8 @@ type Item struct {
 	Units *UnitEvidence `json:"units,omitempty"`
 	// Owners are the names of a systemd unit, and of those that it belongs to.
 	Owners []string `json:"owners,omitempty"`
+	// Unit is set in the first item of a check that is tied to a unit. It is the one that has the service now.
+	Unit string `json:"unit,omitempty"`
 	// Busiest are the programs that use most of the CPUs or memory, once a threshold is reached.
 	Busiest []Program `json:"busiest,omitempty"`
 	// Host is set in the only item of a system check.
@@ -203,8 +207,9 @@ func (i Item) With(metric string, v float64) Item {
 	return i
 }
 
-// WithCertificate returns the item with the end of the validity of a site's or port's certificate.
-func (i Item) WithCertificate(of string, end time.Time) Item {
+// WithCertificate returns the item with the validity of a site's or port's certificate.
+func (i Item) WithCertificate(of string, issued, end time.Time) Item {
+	i.CertificateLife = end.Sub(issued).Hours() / 24
 	i.CertificateOf, i.CertificateEnd = of, end.Unix()
 	return i.With("certificate_days", time.Until(end).Hours()/24)
 }
@@ -293,6 +298,7 @@ func (r Result) Bounded() Result {
 		item.Message = Clip(item.Message, maxMessage)
 		item.Detail = Clip(item.Detail, maxMessage)
 		item.CertificateOf = Clip(item.CertificateOf, maxName)
+		item.Unit = Clip(item.Unit, maxName)
 	}
 	return r
 }

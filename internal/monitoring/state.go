@@ -40,31 +40,36 @@ type State struct {
 	// ports are the interfaces of a device, and vanished is how many of them the last result lacked.
 	ports    []Port
 	vanished int
+	// batteryTest is the latest of a UPS.
+	batteryTest batteryTest
+	// toldStart is the start of a device that the recovery from an outage has reported.
+	toldStart time.Time
 	// host is from the last result that had it.
 	host *HostFacts
 }
 
 type itemState struct {
-	last     Verdict
-	longName string // see [Item.LongName]
-	problems []problem
-	began    int64 // the Unix time of the first result of streak
-	mounted  int64 // since when an undeclared file system has been there, likewise
-	streak   int   // consecutive results that were worse than signalled
-	bad      uint8 // those of them that had data
-	pending  bool  // the last result
-	held     bool  // the last result only kept the alert open, and says why
-	missed   bool  // the latest check failed before it reached this item
-	used     bool  // it has been seen other than Down; a path, as a mount point
-	idle     bool  // it is Down, and has never been used; or it stands for an empty table of a device
-	writable bool  // a file system has been seen so
-	readOnly bool  // a file system was so in the last result
-	lost     bool  // resolving its failure accepts that
-	absent   bool  // see [Item.Absent]
-	listed   bool  // by the current result
-	heldFor  int   // consecutive results that only kept the alert open
-	gone     bool  // one of them knew that the problem had ended
-	failed   bool  // the last result confirmed a new failure
+	last      Verdict
+	longName  string // see [Item.LongName]
+	problems  []problem
+	began     int64 // the Unix time of the first result of streak
+	mounted   int64 // since when an undeclared file system has been there, likewise
+	busySince int64 // since when a port has been beyond its threshold of usage, likewise
+	streak    int   // consecutive results that were worse than signalled
+	bad       uint8 // those of them that had data
+	pending   bool  // the last result
+	held      bool  // the last result only kept the alert open, and says why
+	missed    bool  // the latest check failed before it reached this item
+	used      bool  // it has been seen other than Down; a path, as a mount point
+	idle      bool  // it is Down, and has never been used; or it stands for an empty table of a device
+	writable  bool  // a file system has been seen so
+	readOnly  bool  // a file system was so in the last result
+	lost      bool  // resolving its failure accepts that
+	absent    bool  // see [Item.Absent]
+	listed    bool  // by the current result
+	heldFor   int   // consecutive results that only kept the alert open
+	gone      bool  // one of them knew that the problem had ended
+	failed    bool  // the last result confirmed a new failure
 }
 
 func (s *State) item(key string) *itemState {
@@ -216,7 +221,7 @@ func (s *State) dropUnlisted(p *Policy, complete bool) (ends []Verdict) {
 func (s *State) countFailure(p *Policy, r Result) {
 	var up float64
 	up, s.measured = p.Up(r)
-	s.responded = len(r) == 1 && r[0].responded(p)
+	s.responded = len(r) == 1 && r[0].HasResponded(p)
 	if up == 1 {
 		s.failures, s.alerted = 0, false
 		s.succeeded = true
@@ -250,8 +255,8 @@ func (s *State) Answers(p *Policy) *bool {
 	return s.Up(p)
 }
 
-// responded reports whether a web server has sent a response.
-func (i *Item) responded(p *Policy) bool {
+// HasResponded reports whether a web server has sent a response.
+func (i *Item) HasResponded(p *Policy) bool {
 	hasStatus := p.HTTP != nil && slices.ContainsFunc(i.Values, func(v Value) bool { return v.Metric == "status" })
 	return i.Responded || hasStatus
 }
@@ -259,7 +264,7 @@ func (i *Item) responded(p *Policy) bool {
 // unjudged returns one of the metrics that was not compared with a threshold, if any.
 func (p *Policy) unjudged(item Item, metrics []string) string {
 	for _, metric := range metrics {
-		if p.ThresholdsOf(item.Key)[metric].empty() || !item.has(metric) {
+		if p.thresholdsFor(&item)[metric].empty() || !item.has(metric) {
 			return metric
 		}
 	}

@@ -12,10 +12,8 @@ import (
 
 	"github.com/futago/futago/agent/internal/containers"
 	"github.com/futago/futago/agent/internal/services"
-	"github.com/futago/futago/agent/internal/units"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/failover/unitgraph"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 )
@@ -91,25 +89,6 @@ func portOf(c *monitoring.Check) uint16 {
 	return uint16(port)
 }
 
-// withUnit ties a check to the unit of its service, if it has one.
-func withUnit(check monitoring.Checker, unit string) monitoring.Checker {
-	if unit == "" || !unitgraph.Booted() {
-		return check
-	}
-	named := units.NewNamed(units.System{}, unit)
-	return func(ctx context.Context) monitoring.Result {
-		r := check(ctx)
-		if ctx.Err() != nil {
-			return r
-		}
-		ofUnit, err := named.CheckNow(ctx)
-		if err != nil {
-			return r
-		}
-		return tied(r, ofUnit, unit)
-	}
-}
-
 // tied reports a unit's fault in place of the check's result, because systemd_units leaves that unit to this monitor.
 // A unit that is only stopped or gone explains a failure, but is none: the service may have moved to another unit.
 func tied(r monitoring.Result, ofUnit monitoring.Item, unit string) monitoring.Result {
@@ -117,15 +96,14 @@ func tied(r monitoring.Result, ofUnit monitoring.Item, unit string) monitoring.R
 		return r
 	}
 	item := monitoring.Item{Outcome: monitoring.Failed, SignIn: monitoring.Unreached}
-	unanswered := r.FailedWhole() || len(r) == 1 && r[0].SignIn != ""
-	if unanswered {
+	if unanswered(r) {
 		item.Detail = r[0].Message
 	}
 	var said *futago.Fact
 	switch {
 	case fact.Is(ofUnit.Fact, alertfact.UnitFaults...):
 		said = ofUnit.Fact
-	case unanswered && ofUnit.Fact == nil:
+	case unanswered(r) && ofUnit.Fact == nil:
 		said = alertfact.UnitStopped.New(unit)
 	default:
 		return r

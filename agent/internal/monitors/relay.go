@@ -38,7 +38,7 @@ func (m *Monitors) relayedChecker(a *monitoring.Assignment) monitoring.Checker {
 		return limited(m.hostChecker(a), &m.plugins, maxPlugins)
 	}
 	if a.Target.Local {
-		return withUnit(m.localChecker(a), a.Unit)
+		return withUnit(m.localChecker(a), a)
 	}
 	return limited(m.relay.checker(a, m.outbox), &m.relayed, maxRelayed)
 }

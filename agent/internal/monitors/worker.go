@@ -67,7 +67,7 @@ func (m *Monitors) checker(a *monitoring.Assignment) monitoring.Checker {
 		return m.relayedChecker(a)
 	}
 	if a.Check.Containers != nil {
-		return withUnit(m.containers.Checker(a.Check.Containers).Selecting(a.Selection), a.Unit)
+		return withUnit(m.containers.Checker(a.Check.Containers).Selecting(a.Selection), a)
 	}
 	if a.Check.EventLog != nil {
 		return m.ownEventLog(a)

@@ -36,6 +36,7 @@ func (c *Channel) Traits() alert.Traits {
 	t := alert.Traits{Job: c.Job != nil, Renew: c.Alertmanager != nil, PerAlert: c.Job != nil || c.Webhook != nil && c.Webhook.Preset == pagerDuty}
 	t.Command = c.Command != nil
 	t.Acknowledges = c.Acknowledge
+	t.Stateless = c.Mail != nil || c.Webhook != nil && c.Webhook.isChat()
 	t.Incidents = c.Webhook != nil && c.Webhook.Preset == pagerDuty
 	t.RefreshToken = c.Mail != nil && c.Mail.OAuth2 != nil && c.Mail.OAuth2.RefreshToken != ""
 	t.Grouped = c.Webhook != nil && c.Webhook.Preset == amPreset

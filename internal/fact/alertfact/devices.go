@@ -24,6 +24,51 @@ var (
 		English:  "the device is running normally after the restart",
 		Japanese: "機器は再起動後、正常に稼働しています",
 	})
+	Reserve = fact.Declare(fact.Kind{
+		Code: "battery-reserve", Params: "charge remaining",
+		English:  "the charge is {charge}[, and the remaining time is {remaining}]",
+		Japanese: "充電率は {charge} です[。残り時間は {remaining} です]",
+	})
+	DrainedByTest = fact.Declare(fact.Kind{
+		Code:     "drained-by-test",
+		English:  "the battery is not judged during a test and its recharge",
+		Japanese: "テスト中とその後の充電中はバッテリーを判定しません",
+	})
+	BatteryTestLasts = fact.Declare(fact.Kind{
+		Code: "battery-test-lasts", Params: "limit",
+		English:  "the battery test has lasted for more than {limit}",
+		Japanese: "バッテリーのテストが {limit} を超えて続いています",
+	})
+	DeviceRestarted = fact.Declare(fact.Kind{
+		Code: "device-restarted", Params: "ago inventory",
+		English:  "the device restarted {ago} ago[; {inventory}]",
+		Japanese: "機器は {ago} 前に再起動しました[。{inventory}]",
+	})
+	RestartExplained = fact.Declare(fact.Kind{
+		Code:     "restart-explained",
+		English:  "only the SNMP agent has restarted, or the outage was reported",
+		Japanese: "SNMP エージェントだけが再起動したか、停止は通知済みです",
+	})
+	OtherEnd = fact.Declare(fact.Kind{
+		Code: "other-end", Params: "port node",
+		English:  "its other end is {port} of {node}",
+		Japanese: "接続先は {node} の {port} です",
+	})
+	ItsPortIsDown = fact.Declare(fact.Kind{
+		Code: "its-port-is-down", Params: "port device",
+		English:  "its port {port} on {device} is down",
+		Japanese: "接続先の {device} のポート {port} がダウンしています",
+	})
+	NodeRestarts = fact.Declare(fact.Kind{
+		Code: "node-restarts", Params: "node",
+		English:  "{node} restarts; waiting for it",
+		Japanese: "{node} の再起動を待っています",
+	})
+	SpeedFell = fact.Declare(fact.Kind{
+		Code: "speed-fell", Params: "speed former",
+		English: "the link runs at {speed} instead of {former}", Advice: "check the cable and both ends, or resolve the alert to accept that speed",
+		Japanese: "リンク速度が {former} から {speed} に低下しました", JapaneseAdvice: "ケーブルと両端の設定を確認してください。この速度でよければアラートを解決してください",
+	})
 	TestsBattery = fact.Declare(fact.Kind{
 		Code:     "tests-battery",
 		English:  "the UPS tests its battery",

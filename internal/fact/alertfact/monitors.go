@@ -53,6 +53,12 @@ var (
 		Japanese: "[{target} の]証明書の有効期限まであと {value} 日です（{limit}）[。期限は {end} です]",
 		Brief:    "the certificate expires in {value} days", JapaneseBrief: "証明書の有効期限まであと {value} 日",
 	})
+	CertificateHoursLeft = fact.Declare(fact.Kind{
+		Code: "certificate-hours-left", Params: "metric item value end target",
+		English:  "The certificate[ of {target}] expires in {value} h[, on {end}]",
+		Japanese: "[{target} の]証明書の有効期限まであと {value} 時間です[。期限は {end} です]",
+		Brief:    "the certificate expires in {value} h", JapaneseBrief: "証明書の有効期限まであと {value} 時間",
+	})
 	CertificateExpired = fact.Declare(fact.Kind{
 		Code: "certificate-has-expired", Params: "metric item end target",
 		English:  "The certificate[ of {target}] has expired[, on {end}]",
@@ -60,7 +66,7 @@ var (
 		Brief:    "the certificate has expired", JapaneseBrief: "証明書の有効期限切れ",
 	})
 	// Breaches are the kinds that report a value beyond its threshold.
-	Breaches = []*fact.Kind{Beyond, DiskFull, DiskFree, CertificateLeft, CertificateExpired}
+	Breaches = []*fact.Kind{Beyond, DiskFull, DiskFree, CertificateLeft, CertificateHoursLeft, CertificateExpired}
 
 	Above = fact.Declare(fact.Kind{
 		Code: "above", Params: "limit",

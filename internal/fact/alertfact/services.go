@@ -14,6 +14,11 @@ var (
 		English: "{server} rejects the account {user}[: {reason}]", Advice: "create it or correct the node's credential, then test the monitor",
 		Japanese: "{server} がアカウント {user} を拒否します[: {reason}]", JapaneseAdvice: "アカウントを作成するかノードの認証情報を修正し、監視をテストしてください",
 	})
+	AccountRefused = fact.Declare(fact.Kind{
+		Code: "account-refused", Params: "server user reason",
+		English: "{server} runs, but refuses the account {user}: {reason}", Advice: "admit that account again, or raise its own limit",
+		Japanese: "{server} は稼働していますが、アカウント {user} を拒否します: {reason}", JapaneseAdvice: "そのアカウントの接続を再び許可するか、アカウントの上限を引き上げてください",
+	})
 	NeedsHBALine = fact.Declare(fact.Kind{
 		Code: "needs-pg-hba-line", Params: "line",
 		English:  "to sign in with a password, it needs this line above the others in pg_hba.conf, and a reload: {line}",

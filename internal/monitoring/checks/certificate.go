@@ -12,13 +12,13 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 )
 
-// certificateEnd returns when the first certificate of the chain expires.
-func certificateEnd(s *tls.ConnectionState) time.Time {
+// firstToExpire returns that certificate of the chain.
+func firstToExpire(s *tls.ConnectionState) *x509.Certificate {
 	chain := s.PeerCertificates
 	if len(s.VerifiedChains) > 0 {
 		chain = s.VerifiedChains[0]
 	}
-	return slices.MinFunc(chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }).NotAfter
+	return slices.MinFunc(chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
 }
 
 // tlsFailure is [monitoring.Failure] for a site or port. If its certificate has expired, the

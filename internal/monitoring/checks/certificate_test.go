@@ -64,7 +64,9 @@ func TestExpiredCertificateSaysSoFirst(t *testing.T) {
 }
 
 func TestCertificateWarningNamesItsSite(t *testing.T) {
-	s := serverValid(t, time.Now())
+	s := serverValid(t, time.Now().Add(-20*time.Hour))
 	expect(t, `^warning .*The certificate of `+s.URL+` expires`,
 		"http: {url: %q, insecure: true, status: [404]}, thresholds: {certificate_days: {below: true, warning: 14}}", s.URL+"/a?key=1")
+	expect(t, `^warning .*The certificate of 127.0.0.1:\d+ expires in 3 h`,
+		"tcp: {port: %d, tls: true, insecure: true}, thresholds: {certificate_days: {below: true, warning: 14}}", portOf(s.Listener.Addr()))
 }

@@ -99,8 +99,8 @@ func TestHTTPAndTCP(t *testing.T) {
 	}
 	expect(t, `^critical .*certificate`, "http: {url: %q}", s.URL)
 	expect(t, `^critical .*status is 404`, "http: {url: %q, insecure: true}, thresholds: {status: {warning: 399}}", s.URL)
-	const talk = `tcp: {port: %d, tls: true, ca: %q, send: "GET /form HTTP/1.0\r\n\r\n", banner: %s}, thresholds: {certificate_days: {below: true, warning: 99999}}`
-	expect(t, `^warning .*The certificate of 127.0.0.1:\d+ expires in .*below 99999`, talk, portOf(s.Listener.Addr()), ca, "200 OK")
+	const talk = `tcp: {port: %d, tls: true, ca: %q, send: "GET /form HTTP/1.0\r\n\r\n", banner: %s}`
+	expect(t, `^ok .*certificate_days=\d{5}`, talk, portOf(s.Listener.Addr()), ca, "200 OK")
 	expect(t, `^critical .*does not match "SSH": "HTTP/1.0 200`, talk, portOf(s.Listener.Addr()), ca, "SSH")
 }
 

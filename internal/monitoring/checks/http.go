@@ -71,7 +71,7 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 			vars.Extra[name] = string(secret)
 		}
 		start, status := time.Now(), 0
-		var end time.Time // of the certificate that expires first
+		var issued, end time.Time // of the certificate that expires first
 		var endOf string
 		note := ""
 		var numbers []monitoring.Value
@@ -102,13 +102,14 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 				unread = append(unread, err.Error())
 			}
 			status = res.Status
-			if res.TLS != nil && (end.IsZero() || certificateEnd(res.TLS).Before(end)) {
-				end, endOf = certificateEnd(res.TLS), presenter(site, res.TLS)
+			if res.TLS != nil && (end.IsZero() || firstToExpire(res.TLS).NotAfter.Before(end)) {
+				certificate := firstToExpire(res.TLS)
+				issued, end, endOf = certificate.NotBefore, certificate.NotAfter, presenter(site, res.TLS)
 			}
 		}
 		item := latency(start).With("status", float64(status))
 		if !end.IsZero() {
-			item = item.WithCertificate(endOf, end)
+			item = item.WithCertificate(endOf, issued, end)
 		}
 		item.Message, item.Values = note, append(item.Values, numbers...)
 		if len(unread) > 0 {

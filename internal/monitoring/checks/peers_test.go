@@ -128,7 +128,7 @@ func TestPostgreSQL(t *testing.T) {
 	p.Run(`psql -c "` + schema + `"`)
 	checkDatabase(t, fmt.Sprint("driver: postgres, user: postgres, port: ", p.Port), "$1", "pg_sleep")
 	p.Run(`psql -c "CREATE USER mon PASSWORD 'p@ss/ w' IN ROLE pg_monitor; CREATE USER plain PASSWORD 'p@ss/ w'"`)
-	checkTemplate(t, "postgresql", "mon", p.Port, `^ok connections=1 used_percent=1$`, `^ok oldest_seconds=0 dump_seconds=0 waiting=0$`, `^ok lag_seconds=0 standby=0$`,
+	checkTemplate(t, "postgresql", "mon", p.Port, `^ok connections=1 used_percent=1$`, `^ok oldest_seconds=0 dump_seconds=0 wait_seconds=0$`, `^ok lag_seconds=0 standby=0$`,
 		`(?m)^postgres ok wraparound_percent=0 size_bytes=\d{7}`, `^ok failures=0$`, `^ok .*no items`)
 	checkTemplate(t, "postgresql", "plain", p.Port, `^ok`, `^unknown`, `^ok`, `ok`, `^ok`, `^ok`)
 }
@@ -157,7 +157,7 @@ func TestMariaDB(t *testing.T) {
 	checkDatabase(t, fmt.Sprint("driver: mysql, user: mon, database: test, port: ", p.Port), "?", "sleep")
 	checkTemplate(t, "mariadb", "mon", p.Port, `^ok`, `^warning .*PROCESS`, `(?m)^test ok size_bytes=\d`)
 	p.Run(`mariadb --no-defaults -S socket -u root -e "GRANT PROCESS ON *.* TO mon@'127.0.0.1'"`)
-	checkTemplate(t, "mariadb", "mon", p.Port, `^ok connections=\d used_percent=\d`, `^ok oldest_seconds=0 dump_seconds=0 waiting=0$`, `^test ok size_bytes=\d+$`)
+	checkTemplate(t, "mariadb", "mon", p.Port, `^ok connections=\d used_percent=\d`, `^ok oldest_seconds=0 dump_seconds=0 wait_seconds=0$`, `^test ok size_bytes=\d+$`)
 	expect(t, `^critical .* at 127.0.0.1 did not answer within \d`, `timeout: 500ms, sql: {driver: mysql, user: mon, database: test, port: %d, password: "p@ss/ w",
 		query: "select count(*) from seq_1_to_9000 where sleep(0.05) + seq < 0"}`, p.Port)
 	monitoringtest.Await(t, `^0\n$`, func() string {

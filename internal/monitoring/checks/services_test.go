@@ -83,7 +83,7 @@ func TestMySQL(t *testing.T) {
 	const client = "bin/mysql --no-defaults -S socket -u root "
 	p.Run(client + pasteGrant("mysql", "localhost"))
 	expect(t, `^ok value=1`, `via: _agent, sql: {driver: mysql, socket: %s/socket, user: mon, password: "p@ss/ w"}`, p.Dir)
-	checkTemplate(t, "mysql", "mon", p.Port, `^ok connections=\d used_percent=`, `^ok oldest_seconds=0 dump_seconds=0 waiting=0$`, `(?m)^mysql ok size_bytes=\d+$`)
+	checkTemplate(t, "mysql", "mon", p.Port, `^ok connections=\d used_percent=`, `^ok oldest_seconds=0 dump_seconds=0 wait_seconds=0$`, `(?m)^mysql ok size_bytes=\d+$`)
 	checkTemplate(t, "mysql-replication", "mon", p.Port, `^critical .*REPLICATION CLIENT`)
 	p.Run(client + pasteGrant("mysql-replication", "localhost"))
 	checkTemplate(t, "mysql-replication", "mon", p.Port, `^ok .*no items`)

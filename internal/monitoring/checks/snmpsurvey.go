@@ -1,7 +1,6 @@
 package checks
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,7 +11,7 @@ import (
 	"github.com/futago/futago/probes/snmp"
 )
 
-// Objects of SNMPv2-MIB, IF-MIB, BRIDGE-MIB and LLDP-MIB.
+// Objects of SNMPv2-MIB, IF-MIB and BRIDGE-MIB.
 const (
 	sysObjectID          = "1.3.6.1.2.1.1.2.0"
 	sysServices          = "1.3.6.1.2.1.1.7.0"
@@ -20,9 +19,6 @@ const (
 	ifConnectorPresent   = "1.3.6.1.2.1.31.1.1.1.17"
 	dot1dBaseNumPorts    = "1.3.6.1.2.1.17.1.2.0"
 	dot1dBasePortIfIndex = "1.3.6.1.2.1.17.1.4.1.2"
-	lldpLocPortID        = "1.0.8802.1.1.2.1.3.7.1.3"
-	lldpLocPortDesc      = "1.0.8802.1.1.2.1.3.7.1.4"
-	lldpRemSysCapEnabled = "1.0.8802.1.1.2.1.4.1.1.12"
 
 	netSNMP = ".1.3.6.1.4.1.8072."
 )
@@ -39,6 +35,7 @@ func surveyed(choosesLinks bool) (get, walk []string) {
 	if choosesLinks {
 		get = append(get, sysServices, dot1dBaseNumPorts)
 		walk = append(walk, ifLastChange, dot1dBasePortIfIndex, lldpLocPortID, lldpLocPortDesc, lldpRemSysCapEnabled)
+		walk = append(walk, lldpRemSysName, lldpRemPortID, lldpRemPortDesc, ifStackStatus)
 	}
 	return get, walk
 }
@@ -54,6 +51,8 @@ type portSurvey struct {
 type surveyedPort struct {
 	name                    string
 	up, physical, important bool
+	neighbour               neighbour
+	bundle                  string
 }
 
 func (v *portSurvey) isDue(now time.Time) bool {
@@ -65,6 +64,12 @@ func (v *portSurvey) factsOf(row snmpRow) (facts monitoring.PortFacts) {
 	facts.Description, facts.Alias = portDescription(row), row.text(ifAlias)
 	if port := v.ports[row.index]; port.name == portName(row) {
 		facts.Physical, facts.Important = port.physical, port.important
+		facts.Neighbour, facts.Uplink = port.neighbour.name, port.neighbour.isNetworkDevice
+		facts.FarPort, facts.FarDescription = port.neighbour.port, port.neighbour.description
+		facts.Bundle = port.bundle
+	}
+	if speed := linkSpeed(row); speed > 0 {
+		facts.Speed = speed
 	}
 	return facts
 }
@@ -102,10 +107,11 @@ func (v *portSurvey) update(now time.Time, reading snmp.Reading, choosesLinks bo
 		return
 	}
 	allMatter := !isSwitch(reading, physical) || len(reading[ifLastChange]) == 0
-	uplinks := uplinksOf(reading)
+	neighbours, bundles := neighboursOf(reading), bundlesOf(reading)
 	v.standings.update(now, reading)
 	for index, port := range v.ports {
-		port.important = allMatter || port.up && (uplinks[index] || v.standings.hasLasted(snmpRow{reading, index}))
+		port.neighbour, port.bundle = neighbours[index], bundles[index]
+		port.important = allMatter || port.up && (port.neighbour.isNetworkDevice || v.standings.hasLasted(snmpRow{reading, index}))
 		v.ports[index] = port
 	}
 }
@@ -142,30 +148,4 @@ func isSwitch(reading snmp.Reading, physicalPorts int) bool {
 		return false
 	}
 	return services&layer3 == 0 || physicalPorts >= fewestPorts
-}
-
-// uplinksOf returns the indexes of the ports whose LLDP neighbour is a network device, and no telephone.
-func uplinksOf(reading snmp.Reading) map[string]bool {
-	const repeater, bridge, accessPoint, router, telephone = 0x40, 0x20, 0x10, 0x08, 0x04
-	uplinks := map[string]bool{}
-	if len(reading[lldpRemSysCapEnabled]) == 0 {
-		return uplinks
-	}
-	byName := map[string]string{}
-	for index := range reading[ifOperStatus] {
-		row := snmpRow{reading, index}
-		byName[row.text(ifDescr)], byName[row.text(ifName)] = index, index
-	}
-	delete(byName, "")
-	for row, capabilities := range reading[lldpRemSysCapEnabled] {
-		first, _, _ := strings.Cut(capabilities.Text, " ")
-		bits, _ := strconv.ParseUint(first, 16, 8) // 0 if it has none
-		arcs := strings.Split(row, ".")            // a time, the local port, and the neighbour's number
-		if len(arcs) != 3 || bits&(repeater|bridge|accessPoint|router) == 0 || bits&telephone != 0 {
-			continue
-		}
-		local := snmpRow{reading, arcs[1]}
-		uplinks[cmp.Or(byName[local.text(lldpLocPortID)], byName[local.text(lldpLocPortDesc)], local.text(dot1dBasePortIfIndex), local.index)] = true
-	}
-	return uplinks
 }

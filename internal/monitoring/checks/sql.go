@@ -52,13 +52,17 @@ func (c sqlCheck) check(ctx context.Context) monitoring.Result {
 		return c.result(compiled.NewSearch(ctx), columns, table)
 	case why == monitoring.Denied && c.isOwn:
 		return c.rejection(err)
+	case why == monitoring.Unreached && sqlquery.RefusesAccount(err):
+		item := monitoring.Item{Outcome: monitoring.Degraded, SignIn: monitoring.Denied, Detail: err.Error()}
+		refusal := alertfact.AccountRefused.New(c.Driver, c.User, monitoring.OneLine(sqlquery.Reply(err), maxCell))
+		return monitoring.Result{item.Saying(fact.All(refusal, c.missingRule(err)))}
 	}
 	server := c.Driver + " at " + cmp.Or(c.Socket, c.host)
 	r := serverFailure(server, time.Since(start), err).WithoutSession(why)
 	reply := sqlquery.Reply(err)
 	if why == monitoring.Unreached && reply != "" {
 		r[0].Detail = r[0].Message
-		r[0] = r[0].Saying(fact.All(alertfact.ClientRefused.New(server, reply), c.missingRule(err)))
+		r[0] = r[0].Saying(alertfact.ClientRefused.New(server, reply))
 	}
 	return r
 }

@@ -32,7 +32,8 @@ func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
 		if !encrypted && c.CA != "" {
 			return monitoring.Unknown("no certificate was verified: ca needs tls or starttls"), nil
 		}
-		start, expires := time.Now(), time.Time{}
+		start := time.Now()
+		var issued, expires time.Time
 		talk := func(conn net.Conn) error {
 			greeting, err := startTLS(conn, c.StartTLS)
 			if err != nil {
@@ -43,7 +44,8 @@ func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
 				if err := secure.HandshakeContext(ctx); err != nil {
 					return fmt.Errorf("the TLS handshake with %s failed: %w", to, err)
 				}
-				conn, expires = secure, certificateEnd(new(secure.ConnectionState()))
+				certificate := firstToExpire(new(secure.ConnectionState()))
+				conn, issued, expires = secure, certificate.NotBefore, certificate.NotAfter
 			}
 			var reply io.Reader = conn
 			if c.StartTLS != "" && c.Send == "" {
@@ -67,7 +69,7 @@ func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
 		if err != nil {
 			return tlsFailure(port, err), nil
 		}
-		return monitoring.Result{item.WithCertificate(port, expires)}, nil
+		return monitoring.Result{item.WithCertificate(port, issued, expires)}, nil
 	}
 }
 

@@ -49,6 +49,8 @@ type source struct {
 	detail []computed
 	// stateColumn is the first column that state reads.
 	stateColumn string
+	// part is that of [State].
+	part string
 	// onBattery and batteryTest are the keys in labels of those conditions, or "".
 	onBattery, batteryTest string
 	// isEnumeration says that it is an [Enumeration], whose labels are a MIB's.
@@ -207,6 +209,10 @@ func (b *builder) state(out *source, s *State) (err error) {
 	}
 	if len(s.OK) == 0 {
 		return invalidf("state.ok: is required")
+	}
+	out.part = strings.TrimPrefix(s.Part, ".")
+	if s.Part != "" && (len(s.Part) > maxOID || !arcs.MatchString(out.part)) {
+		return invalidf("state.part: %.100q is not a numeric OID", s.Part)
 	}
 	out.onBattery = strings.ToLower(s.OnBattery)
 	if s.OnBattery != "" && out.labels[out.onBattery].outcome == "" {

@@ -90,7 +90,7 @@ func TestStatesThatDevicesKnow(t *testing.T) {
 		"E.232.6.1.3.0=4":                                                       "System health failed [] failed",
 		"E.232.6.1.3.0=3; E.232.6.2.6.7.1.9.0.1=4":                              "System health pending [] degraded; another sensor reports the fault; Fan 0.1 failed [] failed",
 		"E.6574.2.1.1.2.1=Disk 2; E.6574.2.1.1.5.1=1; E.6574.2.1.1.13.1=4":      "Disk 2 failed [] failing",
-		"M.33.1.4.1.0=5; M.33.1.7.3.0=5; M.33.1.6.1.0=2":                        "Output source [] battery test; Alarms [] none; Self-test [] in progress",
+		"M.33.1.4.1.0=5; M.33.1.7.3.0=5; M.33.1.3.3.1.3.1=0":                    "Output source failed [] on battery; Input 1 [volts=0]; Self-test [] in progress",
 		"M.33.1.4.1.0=3; M.33.1.7.3.0=3":                                        "Output source [] normal; Self-test degraded [] the last self-test failed",
 		"E.318.1.1.1.4.1.1.0=3; E.318.1.1.1.7.2.3.0=4":                          "Output [] battery test; Self-test [] in progress",
 		"E.318.1.1.1.4.1.1.0=3; E.318.1.1.1.4.2.3.0=30; E.318.1.1.1.2.2.1.0=90": "Battery [charge_percent=90]; Output failed [load_percent=30] on battery; the charge is 90%; the load is 30%",
@@ -113,5 +113,20 @@ func TestStackListsItsChassis(t *testing.T) {
 	r, err := (&Reader{Table: System}).Read(t.Context(), setOf(t, ""), device, noon)
 	if err != nil || !slices.Equal(r[0].Chassis, []string{"S1", "S2"}) {
 		t.Errorf("got %+v, %v", r, err)
+	}
+}
+
+func TestAlarmTableOfAUPS(t *testing.T) {
+	const alarms = "M.33.1.4.1.0=3; M.33.1.6.1.0=2; M.33.1.6.2.1.2.4=.1.3.6.1.2.1.33.1.6.3.8; M.33.1.6.2.1.2.7=1.3.6.1.2.1.33.1.6.3.16"
+	for device, want := range map[string]string{
+		"M.33.1.4.1.0=5; M.33.1.7.3.0=5; M.33.1.6.1.0=2": "Output source [] battery test; Self-test [] in progress",
+		alarms: "Output source [] normal; Overload alarm failed [] the UPS is overloaded; Fan alarm degraded [] a fan has failed; " +
+			"Alarms pending [] the UPS reports an alarm; another sensor reports the fault",
+	} {
+		items := strings.Split(read(t, &Reader{Table: Sensors, AllStates: true}, setOf(t, ""), variables(device), noon), "; ")
+		items = slices.DeleteFunc(items, func(item string) bool { return strings.HasSuffix(item, " [] none") })
+		if got := strings.Join(items, "; "); got != want {
+			t.Errorf("%s:\ngot  %s\nwant %s", device, got, want)
+		}
 	}
 }

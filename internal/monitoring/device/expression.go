@@ -196,7 +196,28 @@ func (b *builder) binary(n *ast.BinaryExpr) (expression, error) {
 	return func(r row) value { return operate(x(r), y(r)) }, err
 }
 
+// has is has(column, value), which searches all rows.
+func (b *builder) has(n *ast.CallExpr) (expression, error) {
+	name, ok := n.Args[0].(*ast.Ident)
+	if !ok || b.columns[name.Name] == "" {
+		return nil, fmt.Errorf("the call at character %d does not begin with a column", n.Pos())
+	}
+	wanted, err := b.build(n.Args[1])
+	return func(r row) value {
+		want := wanted(r)
+		for _, text := range r.columns[name.Name] {
+			if equal(textValue(strings.TrimPrefix(text, ".")), want) { // an OID may begin with a dot
+				return truthValue(true)
+			}
+		}
+		return truthValue(false)
+	}, err
+}
+
 func (b *builder) call(n *ast.CallExpr) (expression, error) {
+	if fmt.Sprint(n.Fun, len(n.Args)) == "has 2" {
+		return b.has(n)
+	}
 	args := make([]expression, len(n.Args))
 	for i, arg := range n.Args {
 		var err error
@@ -227,7 +248,7 @@ func (b *builder) call(n *ast.CallExpr) (expression, error) {
 			return v
 		}, nil
 	}
-	return nil, fmt.Errorf("the call at character %d is none of first(a, b, ...), only(value, condition), match(text, `pattern`), bit(octets, n) and pow(x, y)", n.Pos())
+	return nil, fmt.Errorf("the call at character %d is none of first(a, b, ...), only(value, condition), has(column, value), match(text, `pattern`), bit(octets, n) and pow(x, y)", n.Pos())
 }
 
 // hasBit reads an octet string in hexadecimal. Bit 0 is the highest of the first octet.

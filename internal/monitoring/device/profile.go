@@ -69,6 +69,7 @@ type State struct {
 	Critical map[string]string `json:"critical,omitempty"`
 	Absent   map[string]string `json:"absent,omitempty" doc:"An empty slot: a failure only if the part was there before."`
 	Neutral  map[string]string `json:"neutral,omitzero" doc:"Neither healthy nor a fault: the sensor is not monitored meanwhile."`
+	Part     string            `json:"part,omitzero" since:"9" doc:"The OID by which rules name its fault in part. Default: that of the state."`
 	// OnBattery joins the alert with those of the rules whose condition is on-battery.
 	OnBattery   string            `json:"on_battery,omitzero" doc:"The value that says that a UPS has lost its input power."`
 	BatteryTest string            `json:"battery_test,omitzero" doc:"The value that says that a UPS tests its battery. Its events of running on battery then notify nobody."`

@@ -260,7 +260,7 @@ func (v *visit) nameCondition(item *monitoring.Item, s *source, r row) {
 		return
 	}
 	oid, _ := v.numeric(s.stateOID()) // the column has been read
-	fault := alert.SensorFault(strings.TrimSuffix(oid+"."+r.index, "."))
+	fault := alert.SensorFault(cmp.Or(s.part, strings.TrimSuffix(oid+"."+r.index, ".")))
 	if item.Condition == "" {
 		item.Condition = fault
 	} else if item.Outcome == "" {

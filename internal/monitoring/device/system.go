@@ -1,7 +1,6 @@
 package device
 
 import (
-	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -9,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device/snmpagent"
@@ -85,7 +85,7 @@ func (i Inventory) String() string {
 
 const (
 	// rebootWarning is how long a reboot stays a warning, so that `confirm` and routes can see it.
-	rebootWarning = 10 * time.Minute
+	rebootWarning = monitoring.RestartTime
 	// ticksWrap is when a count of hundredths of a second starts again: after 497 days.
 	ticksWrap = (1 << 32) * 10 * time.Millisecond
 )
@@ -138,7 +138,7 @@ func (u *uptime) read(agent snmpagent.Agent, now time.Time, inventory Inventory)
 	item.Condition = alert.Restart
 	if up < rebootWarning || now.Sub(u.noticed) < rebootWarning {
 		item.Outcome = monitoring.Degraded
-		item.Message = strings.TrimSuffix(fmt.Sprintf("the device restarted %s ago; %s", up.Truncate(time.Second), item.Message), "; ")
+		item = item.Saying(alertfact.DeviceRestarted.New(up.Truncate(time.Second).String(), item.Message))
 	}
 	return monitoring.Result{item}, nil
 }

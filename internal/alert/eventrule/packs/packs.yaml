@@ -64,7 +64,7 @@ rules:
   message: "a battery must be replaced"
   recovery: "no battery must be replaced any more"
   condition: sensor
-  part: 1.3.6.1.2.1.33.1.6.1.0
+  part: 1.3.6.1.2.1.33.1.6.3.1
 - name: ups-battery-low
   priority: critical
   event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E3\b'}
@@ -79,12 +79,16 @@ rules:
   clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E5\b'}
   message: "the temperature is out of range"
   recovery: "the temperature is within its range again"
+  condition: sensor
+  part: 1.3.6.1.2.1.33.1.6.3.5
 - name: ups-overload
   priority: critical
   event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E8\b'}
   clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E8\b'}
   message: "the UPS is overloaded"
   recovery: "the UPS is no longer overloaded"
+  condition: sensor
+  part: 1.3.6.1.2.1.33.1.6.3.8
 - name: ups-bypass
   event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E9\b'}
   clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E9\b'}
@@ -105,12 +109,16 @@ rules:
   clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E16\b'}
   message: "a fan has failed"
   recovery: "the fan runs again"
+  condition: sensor
+  part: 1.3.6.1.2.1.33.1.6.3.16
 - name: ups-fault
   priority: critical
   event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E(?P<key>4|7|10|13|17|18|19|20|23)\b'}
   clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E(?P<key>4|7|10|13|17|18|19|20|23)\b'}
   message: "the UPS reports alarm ${key} of upsWellKnownAlarms"
   recovery: "alarm ${key} of upsWellKnownAlarms has ended"
+  condition: sensor
+  part: "1.3.6.1.2.1.33.1.6.3.${key}"
 ---
 name: apc
 description: Battery, overload, bypass and self-test of an APC UPS
@@ -143,6 +151,8 @@ rules:
   clear: {trap: 1.3.6.1.4.1.318.0.33}
   message: "the UPS is overloaded"
   recovery: "the UPS is no longer overloaded"
+  condition: sensor
+  part: 1.3.6.1.2.1.33.1.6.3.8
 - name: apc-bypass
   priority: critical
   event: {trap: 1.3.6.1.4.1.318.0.20}
@@ -163,6 +173,8 @@ rules:
   clear: {trap: 1.3.6.1.4.1.318.0.8}
   message: "the network card has lost the UPS"
   recovery: "the network card reaches the UPS again"
+  condition: sensor
+  part: 1.3.6.1.4.1.318.1.1.1.8.1.0
 ---
 name: cisco
 description: Fans, power, temperature and modules by trap; links, BGP, OSPF and EIGRP by syslog

@@ -31,7 +31,7 @@ func TestEveryEarlierRuleFollows(t *testing.T) {
 }
 
 func TestChangedPacksKeepTheirReleasedForm(t *testing.T) {
-	if got := fmt.Sprintf("%.8x", sha256.Sum256(file)); got != "fdde026c8e0e4acd" {
+	if got := fmt.Sprintf("%.8x", sha256.Sum256(file)); got != "0252e48492c53d4f" {
 		t.Errorf("the packs have the hash %s; copy their released form into earlier, and add a step that upgrades stored rules", got)
 	}
 }

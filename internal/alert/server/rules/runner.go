@@ -44,6 +44,8 @@ type Polls interface {
 	AwaitPorts(ctx context.Context)
 	// FindPort is an [eventrule.PortFinder].
 	FindPort(node futago.FacilityID, name, index string) (eventrule.Port, bool)
+	// RelateEvents is given the signals of rules before they are committed, and returns those that count.
+	RelateEvents(signals []alert.Signal) []alert.Signal
 	// NoteEvents is given the committed signals of rules. Onset is the time of their events.
 	NoteEvents(signals []alert.Signal)
 }
@@ -221,6 +223,9 @@ func (x *run) commit(ctx context.Context) error {
 	b := record.Batch{Writes: in.Writes}
 	if err := errors.Join(err, classCursor.Put(&b, cursorName, x.cursor)); err != nil {
 		return err
+	}
+	if x.Polls != nil {
+		in.Signals = x.Polls.RelateEvents(in.Signals)
 	}
 	for len(b.Writes) > 0 {
 		part := alert.Input{Signals: in.Signals[:min(len(in.Signals), alert.MaxSignals)]}

@@ -27,11 +27,11 @@ sensors:
   under: 1.3.6.1.4.1.318.1.1.1.4
   columns:
     {state: 1.1.0, load: 2.3.0, test: 1.3.6.1.4.1.318.1.1.1.7.2.3.0, calibration: 1.3.6.1.4.1.318.1.1.1.7.2.6.0,
-     charge: 1.3.6.1.4.1.318.1.1.1.2.2.1.0, ticks: 1.3.6.1.4.1.318.1.1.1.2.2.3.0}
+     input: 1.3.6.1.4.1.318.1.1.1.3.2.1.0, charge: 1.3.6.1.4.1.318.1.1.1.2.2.1.0, ticks: 1.3.6.1.4.1.318.1.1.1.2.2.3.0}
   when: state != 1
   values: {load_percent: load}
   state:
-    of: first(only(15, state == 3 && (test == 4 || calibration == 3)), state)
+    of: first(only(15, state == 3 && (test == 4 || calibration == 3) && !(input < 50)), state)
     ok: {2: online, 4: boosting, 12: trimming, 13: eco mode, 14: hot standby, 15: battery test}
     warning: {5: sleeping, 6: software bypass, 8: rebooting, 9: switched bypass, 11: sleeping until power returns}
     critical: {3: on battery, 7: off, 10: bypass after a hardware failure, 16: emergency bypass}
@@ -45,6 +45,12 @@ sensors:
   state:
     ok: {1: passed, 4: in progress}
     warning: {2: the last self-test failed}
+- key: Network card
+  further: true
+  columns: {state: 1.3.6.1.4.1.318.1.1.1.8.1.0}
+  state:
+    ok: {1: it reaches the UPS}
+    warning: {2: the network card has lost the UPS}
 - key: "{name}"
   under: 1.3.6.1.4.1.318.1.1.10.4.2.3.1
   columns: {name: 3, value: 5, humidity: 6, state: 8}
@@ -92,11 +98,11 @@ sensors:
   under: 1.3.6.1.4.1.3808.1.1.1.4
   columns:
     {state: 1.1.0, load: 2.3.0, test: 1.3.6.1.4.1.3808.1.1.1.7.2.3.0,
-     charge: 1.3.6.1.4.1.3808.1.1.1.2.2.1.0, ticks: 1.3.6.1.4.1.3808.1.1.1.2.2.4.0}
+     input: 1.3.6.1.4.1.3808.1.1.1.3.2.1.0, charge: 1.3.6.1.4.1.3808.1.1.1.2.2.1.0, ticks: 1.3.6.1.4.1.3808.1.1.1.2.2.4.0}
   when: state != 1
   values: {load_percent: load}
   state:
-    of: first(only("test", state == 3 && test == 4), state)
+    of: first(only("test", state == 3 && test == 4 && !(input < 50)), state)
     ok: {2: online, 4: boosting, 8: eco mode, 10: reducing, test: battery test}
     warning: {5: sleeping, 7: rebooting, 9: on bypass}
     critical: {3: on battery, 6: off, 11: overloaded}

@@ -94,10 +94,10 @@ sensors:
     critical: {3: low, 4: depleted}
 - key: Output source
   under: 1.3.6.1.2.1.33.1.4
-  columns: {state: 1.0, test: 1.3.6.1.2.1.33.1.7.3.0, minutes: 1.3.6.1.2.1.33.1.2.3.0, charge: 1.3.6.1.2.1.33.1.2.4.0}
+  columns: {state: 1.0, test: 1.3.6.1.2.1.33.1.7.3.0, input: 1.3.6.1.2.1.33.1.3.3.1.3, minutes: 1.3.6.1.2.1.33.1.2.3.0, charge: 1.3.6.1.2.1.33.1.2.4.0}
   when: state != 1
   state:
-    of: first(only("test", state == 5 && test == 5), state)
+    of: first(only("test", state == 5 && test == 5 && !(input[1] < 50)), state)
     ok: {3: normal, 6: boosting, 7: reducing, test: battery test}
     warning: {4: on bypass}
     critical: {2: no output, 5: on battery}
@@ -112,14 +112,67 @@ sensors:
   under: 1.3.6.1.2.1.33.1.3.3.1
   columns: {frequency: 2, volts: 3}
   values: {volts: volts, hertz: frequency / 10}
+# The rows of the alarm table, by upsWellKnownAlarms. The battery and the output source above show the others.
+- key: Battery alarm
+  further: true
+  columns: &alarms {alarms: 1.3.6.1.2.1.33.1.6.1.0, raised: 1.3.6.1.2.1.33.1.6.2.1.2}
+  state: {of: 'only(has(raised, "1.3.6.1.2.1.33.1.6.3.1"), alarms >= 0)', part: 1.3.6.1.2.1.33.1.6.3.1, ok: {0: none}, warning: {1: a battery must be replaced}}
+- key: Depleted battery alarm
+  further: true
+  columns: *alarms
+  state: {of: 'only(has(raised, "1.3.6.1.2.1.33.1.6.3.4"), alarms >= 0)', part: 1.3.6.1.2.1.33.1.6.3.4, ok: {0: none}, critical: {1: the battery cannot sustain the load}}
+- key: Temperature alarm
+  further: true
+  columns: *alarms
+  state: {of: 'only(has(raised, "1.3.6.1.2.1.33.1.6.3.5"), alarms >= 0)', part: 1.3.6.1.2.1.33.1.6.3.5, ok: {0: none}, critical: {1: the temperature is out of range}}
+- key: Output alarm
+  further: true
+  columns: *alarms
+  state: {of: 'only(has(raised, "1.3.6.1.2.1.33.1.6.3.7"), alarms >= 0)', part: 1.3.6.1.2.1.33.1.6.3.7, ok: {0: none}, critical: {1: the output is out of tolerance}}
+- key: Overload alarm
+  further: true
+  columns: *alarms
+  state: {of: 'only(has(raised, "1.3.6.1.2.1.33.1.6.3.8"), alarms >= 0)', part: 1.3.6.1.2.1.33.1.6.3.8, ok: {0: none}, critical: {1: the UPS is overloaded}}
+- key: Bypass alarm
+  further: true
+  columns: *alarms
+  state: {of: 'only(has(raised, "1.3.6.1.2.1.33.1.6.3.10"), alarms >= 0)', part: 1.3.6.1.2.1.33.1.6.3.10, ok: {0: none}, critical: {1: the bypass is out of tolerance}}
+- key: Charger alarm
+  further: true
+  columns: *alarms
+  state: {of: 'only(has(raised, "1.3.6.1.2.1.33.1.6.3.13"), alarms >= 0)', part: 1.3.6.1.2.1.33.1.6.3.13, ok: {0: none}, critical: {1: the charger has failed}}
+- key: Fan alarm
+  further: true
+  columns: *alarms
+  state: {of: 'only(has(raised, "1.3.6.1.2.1.33.1.6.3.16"), alarms >= 0)', part: 1.3.6.1.2.1.33.1.6.3.16, ok: {0: none}, warning: {1: a fan has failed}}
+- key: Fuse alarm
+  further: true
+  columns: *alarms
+  state: {of: 'only(has(raised, "1.3.6.1.2.1.33.1.6.3.17"), alarms >= 0)', part: 1.3.6.1.2.1.33.1.6.3.17, ok: {0: none}, critical: {1: a fuse has failed}}
+- key: General alarm
+  further: true
+  columns: *alarms
+  state: {of: 'only(has(raised, "1.3.6.1.2.1.33.1.6.3.18"), alarms >= 0)', part: 1.3.6.1.2.1.33.1.6.3.18, ok: {0: none}, critical: {1: the UPS has a general fault}}
+- key: Diagnostic alarm
+  further: true
+  columns: *alarms
+  state: {of: 'only(has(raised, "1.3.6.1.2.1.33.1.6.3.19"), alarms >= 0)', part: 1.3.6.1.2.1.33.1.6.3.19, ok: {0: none}, critical: {1: the last diagnostic test failed}}
+- key: Communication alarm
+  further: true
+  columns: *alarms
+  state: {of: 'only(has(raised, "1.3.6.1.2.1.33.1.6.3.20"), alarms >= 0)', part: 1.3.6.1.2.1.33.1.6.3.20, ok: {0: none}, critical: {1: the network card has lost the UPS}}
+- key: Shutdown alarm
+  further: true
+  columns: *alarms
+  state: {of: 'only(has(raised, "1.3.6.1.2.1.33.1.6.3.23"), alarms >= 0)', part: 1.3.6.1.2.1.33.1.6.3.23, ok: {0: none}, critical: {1: the UPS is about to turn off its load}}
 - key: Alarms
   summary: true
   under: 1.3.6.1.2.1.33.1.6
   columns: {alarms: 1.0, source: 1.3.6.1.2.1.33.1.4.1.0, test: 1.3.6.1.2.1.33.1.7.3.0}
   when: alarms >= 0
   state:
-    # Running on battery comes with the alarm of a bad input, and a test is an alarm too.
-    of: alarms > 2 * (source == 5) + (test == 5)
+    # Running on battery comes with the alarm of a bad input, and a test is an alarm too, as is the battery that it drains.
+    of: alarms > 2 * (source == 5) + (test == 5) + (test == 5 && source == 5)
     ok: {0: none}
     warning: {1: the UPS reports an alarm}
 - key: Self-test

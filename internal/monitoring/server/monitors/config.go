@@ -47,6 +47,8 @@ type config struct {
 	contacts func() map[futago.FacilityID][]*instance // see findContacts, which runs on first use
 	// primaries is findPrimaries, likewise.
 	primaries func() primaries
+	// relations is findRelations, likewise.
+	relations func() relations
 	// partPollers is findPartPollers, likewise.
 	partPollers func() map[futago.FacilityID][]*instance
 	templates   []templates.Template // the site's own
@@ -206,6 +208,7 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	c.setCredentials(credentials, old)
 	c.expand(list, old, monitoring.MaxPairs)
 	c.primaries = sync.OnceValue(c.findPrimaries)
+	c.relations = sync.OnceValue(c.findRelations)
 	c.partPollers = sync.OnceValue(c.findPartPollers)
 	c.contacts = sync.OnceValue(c.findContacts)
 	c.dependencies = sync.OnceValue(func() map[futago.FacilityID][]*alert.Dependency { return byDependent(dependencies) })
@@ -247,6 +250,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 			next.sampling, next.eventPolls = in.sampling, in.eventPolls
 			next.inheritDemand(in)
 			e.succeed(in, next)
+			e.endReplacedPage(in, next)
 		} else {
 			e.retire(in, c.whyRetired(in.target))
 		}

@@ -81,6 +81,8 @@ type Engine struct {
 	inventories map[futago.FacilityID]*futago.Inventory
 	identities  map[futago.FacilityID]*identity
 	shutdowns   map[futago.FacilityID]shutdown
+	// cabled has the devices that have had a port which leads to each node.
+	cabled map[futago.FacilityID][]futago.FacilityID
 	// events are those about each node's parts that no poll has settled yet.
 	events map[futago.FacilityID]map[alert.PartCondition]partEvent
 }
@@ -92,6 +94,7 @@ func New(term context.Context, env task.Env, o Options) *Engine {
 		env: env, o: o, term: term, views: newViews(o.Keys, names), names: names, profiles: watchProfiles(names),
 		wake: make(chan struct{}, 1), committing: task.NewMutex(),
 		inventories: map[futago.FacilityID]*futago.Inventory{}, identities: map[futago.FacilityID]*identity{},
+		cabled:    map[futago.FacilityID][]futago.FacilityID{},
 		shutdowns: map[futago.FacilityID]shutdown{}, events: map[futago.FacilityID]map[alert.PartCondition]partEvent{},
 	}
 	e.queries = e.newQueries()

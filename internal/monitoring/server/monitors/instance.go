@@ -64,6 +64,8 @@ type instance struct {
 	// explainers are those of the latest result's items, by key.
 	explainers map[string][]alert.Explainer
 	eventPolls eventPolls
+	// unit is the one in which its agent has last found the service.
+	unit string
 	// isUpgraded says that an upgrade had added or changed its monitor when it started.
 	isUpgraded bool
 	firstRun   *firstRun

@@ -2,6 +2,7 @@ package monitors
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -73,6 +74,7 @@ func (e *Engine) selected(in *instance, r monitoring.Result) monitoring.Result {
 		e.mu.Lock()
 		if _, isStranger := e.strangerAt(in.node); !isStranger && !in.stopped {
 			in.state.IdentifyPorts(r)
+			e.traceCables(e.config.Load(), in, r)
 		}
 		e.mu.Unlock()
 	}
@@ -181,9 +183,18 @@ func (e *Engine) weighEvents(in *instance, at time.Time, r monitoring.Result) (_
 		isCached := at.Before(event.at)
 		end := alert.Signal{Subject: in.subject(""), Kind: alert.Polled, Condition: condition, Priority: alert.OK, Onset: at}
 		switch {
-		case condition == alert.OnBattery && slices.ContainsFunc(r, testsBattery):
-			end.Condition = alert.BatteryTest
+		case condition == alert.OnBattery && slices.ContainsFunc(r, monitoring.Item.TestsBattery):
+			end.Kind = alert.Excused
 			end = end.Saying(alertfact.TestsBattery.New())
+		case condition == alert.Restart && in.state.ExplainsRestart(r):
+			end.Kind = alert.Excused
+			end = end.Saying(alertfact.RestartExplained.New())
+		case condition == alert.OnBattery && event.isFault && slices.ContainsFunc(r, monitoring.Item.RunsOnBattery):
+			if charge, remaining := r.Reserve(); isCached && charge != "" {
+				end.Kind = alert.Seen
+				ends = append(ends, end.Saying(alertfact.Reserve.New(charge, remaining)))
+			}
+			continue
 		case isCached:
 			doubtAll(items, event.isFault)
 			continue
@@ -213,11 +224,29 @@ func (in *instance) itemsOf(c alert.PartCondition, r monitoring.Result) (items [
 		if isLink && port.Key != "" && r[n].Key == port.Key || r[n].Condition == c || r[n].AlsoFreeOf == c {
 			items = append(items, &r[n])
 		}
+		if load, known := r[n].Load(); known && c == alert.Overload { // the load shows it, whatever the item's own state is
+			shown := monitoring.Item{}
+			if load > fullLoad {
+				shown.Outcome = monitoring.Failed
+			}
+			items = append(items, &shown)
+		}
 	}
 	return items, port.IsShut()
 }
 
-func testsBattery(item monitoring.Item) bool { return item.Condition == alert.BatteryTest }
+// fullLoad is in percent.
+const fullLoad = 100
+
+// expectedEvents returns the signals that excuse the events of a battery which a test has drained.
+func (in *instance) expectedEvents(r monitoring.Result) (signals []alert.Signal) {
+	for n := 0; in.state.Drained() && n < len(r); n++ {
+		if r[n].IsBattery() && r[n].Condition != "" {
+			signals = append(signals, alert.Signal{Subject: in.subject(""), Kind: alert.Expected, Condition: r[n].Condition, Expire: in.patience()})
+		}
+	}
+	return signals
+}
 
 // showHealth reports whether the items of a condition are evidence that it is over.
 func (in *instance) showHealth(items []*monitoring.Item) bool {
@@ -249,4 +278,5 @@ func (e *Engine) pruneEvents(c *config) {
 			delete(e.events, node)
 		}
 	}
+	maps.DeleteFunc(e.cabled, func(node futago.FacilityID, _ []futago.FacilityID) bool { return !c.hasNode(node) })
 }

@@ -1,6 +1,7 @@
 package monitors
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -60,7 +61,14 @@ func (in *instance) namedUnit() string {
 	case in.assignment.Check.Systemd != nil:
 		return in.assignment.Check.Systemd.Unit
 	}
-	return in.assignment.Unit
+	return cmp.Or(in.unit, in.assignment.Unit)
+}
+
+// followUnit notes the unit that a result names. The caller holds mu.
+func (in *instance) followUnit(r monitoring.Result) {
+	if len(r) > 0 && r[0].Unit != "" {
+		in.unit = r[0].Unit
+	}
 }
 
 // showsSameFault reports whether a primary monitor fails for the same reason as an item of another monitor.

@@ -75,12 +75,15 @@ func byDependent(all []alert.Dependency) map[futago.FacilityID][]*alert.Dependen
 	return index
 }
 
-// awaitsParents reports whether all parents of one of an instance's dependencies are restarting.
+// awaitsParents reports whether the host of an instance's site, or all parents of one of its dependencies, are restarting.
 // They have no alerts meanwhile that could withhold its own. The caller holds mu.
 func (e *Engine) awaitsParents(in *instance) bool {
 	c := e.config.Load()
 	if len(e.shutdowns) == 0 || c == nil {
 		return false
+	}
+	if e.awaitsReturn(c.hostOfSite(in)) {
+		return true
 	}
 	places := append(slices.Clip(c.nodes.ScopesOf(in.node)), in.node)
 	isUp := func(node futago.FacilityID) bool { return !e.awaitsReturn(node) }

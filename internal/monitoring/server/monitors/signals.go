@@ -78,16 +78,20 @@ func (e *Engine) judge(in *instance, at time.Time, r monitoring.Result, checked 
 	if checked {
 		in.at, in.awaited, in.inquiry = at, time.Now(), inquiry{}
 	}
+	in.state.At = at
+	in.followUnit(r)
 	r, ends := e.weighEvents(in, at, r)
 	wasUp := in.state.Answers(in.policy)
 	in.explainers = e.config.Load().explainersOf(in, e.env.Now(), r)
 	in.noteOutage(r)
-	in.state.At = at
+	e.relate(e.config.Load(), in, r)
 	changes := in.state.Observe(e.policyFor(in, r), r)
+	ends = append(ends, in.expectedEvents(r)...)
 	targetOf := in.targetsOf(r, changes)
 	isFirst := in.firstRun.take(at, r)
 	for _, v := range changes {
-		s := in.signal(v, alert.Current)
+		s := e.related(in, in.signal(v, alert.Current))
+		s.FromHost = checked && in.assignment != nil && in.onOwnAgent()
 		s.Finding = in.firstRun.found(&v, isFirst)
 		if v.Claims {
 			s.Kind = alert.Claim
@@ -116,13 +120,10 @@ func (e *Engine) judge(in *instance, at time.Time, r monitoring.Result, checked 
 
 // signal returns what tells an alert of a verdict.
 func (in *instance) signal(v monitoring.Verdict, kind alert.SignalKind) alert.Signal {
-	if v.Concern == alert.Threshold {
-		v.Condition = ""
-	}
 	return alert.Signal{
 		Subject: in.subject(v.Key).Of(v.Concern), Kind: kind, Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(),
 		Detail: v.Detail, Exceeded: v.Exceeded, Exact: v.Exact, Degraded: v.Degraded, Labels: v.Labels, Annotations: v.Annotations, Renews: v.Returned && kind == alert.Current,
-		Explainers: in.explainersOf(v.Key, v.Concern), FirstSeen: v.Began, Condition: v.Condition,
+		Explainers: in.explainersOf(v.Key, v.Concern), FirstSeen: v.Began, Condition: v.AlertCondition(),
 	}
 }
 
@@ -222,7 +223,7 @@ func (e *Engine) refresh(in *instance) {
 		return
 	}
 	for _, v := range in.state.Refresh() {
-		e.signals = append(e.signals, in.signal(v, alert.Refresh))
+		e.signals = append(e.signals, e.related(in, in.signal(v, alert.Refresh)))
 		in.refreshed = time.Now()
 	}
 }

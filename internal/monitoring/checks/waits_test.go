@@ -1,0 +1,75 @@
+package checks
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/futago/futago/internal/monitoring/monitoringtest"
+	"github.com/futago/futago/internal/run/signin"
+)
+
+func TestPostgreSQL_Waits(t *testing.T) {
+	p := monitoringtest.NewPeer(t)
+	t.Parallel()
+	p.PostgreSQL("p@ss/ w")
+	p.Run(`psql -c "CREATE USER mon PASSWORD 'p@ss/ w' IN ROLE pg_monitor; CREATE TABLE orders (n int); CREATE TABLE other (n int)"`)
+	ctx := new(signin.Gate).With(t.Context(), signin.Routine)
+	await := func(monitor, want string) {
+		t.Helper()
+		check := shippedCheck(t, "postgresql", "postgresql-"+monitor, p.Port, "mon", "")
+		monitoringtest.Await(t, want, func() string { return check(ctx) })
+	}
+	session := func(ready, statements string) {
+		p.Serve(ready, fmt.Sprintf(`sh -c "(echo '%s'; sleep 600) | psql -e"`, statements))
+	}
+
+	session("1 row", "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*), pg_advisory_lock(1) FROM orders;")
+	session("pg_advisory_lock", "SELECT pg_advisory_lock(1);")
+	session("CREATE INDEX", "CREATE INDEX CONCURRENTLY ON other (n);")
+	await("transactions", `^ ok oldest_seconds=[3-9] dump_seconds=0 wait_seconds=0 \n`)
+	session("ALTER TABLE", "ALTER TABLE orders ADD m int;")
+	await("transactions", `wait_seconds=[1-9] session \d+ waits for session \d+ of postgres \(psql, idle in transaction\)`)
+	p.Run(`psql -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'psql' AND pid <> pg_backend_pid()"`)
+
+	p.Run(`psql -c "ALTER USER mon CONNECTION LIMIT 0"`)
+	await("connections", `^ warning .*refuses the account mon: too many connections for role`)
+	p.Run(`psql -c "ALTER USER mon CONNECTION LIMIT -1" -c "ALTER SYSTEM SET synchronous_standby_names = 'gone'" -c 'SELECT pg_reload_conf()'`)
+	monitoringtest.Await(t, "gone", func() string { return p.Run(`psql -c 'SHOW synchronous_standby_names'`) })
+	session("INSERT", "SELECT pg_sleep(1); INSERT INTO other VALUES (1);")
+	await("transactions", `wait_seconds=[1-9] commits wait for the synchronous standby gone`)
+}
+
+func TestMariaDB_Waits(t *testing.T) {
+	p := monitoringtest.NewPeer(t)
+	t.Parallel()
+	const options, client = " --no-defaults --datadir=$PWD/data --innodb-log-file-size=4M --skip-name-resolve", "mariadb --no-defaults -S socket -u root test "
+	p.Run("mariadb-install-db" + options + " --auth-root-authentication-method=normal")
+	p.Serve("ready for connections", "mariadbd"+options+" --socket=$PWD/socket --pid-file=$PWD/pid --bind-address=127.0.0.1 --port=$PORT --skip-ssl")
+	p.Run(client + pasteGrant("mariadb", "127.0.0.1") + "\n" + client + `-e "` + schema + `"`)
+	ctx := new(signin.Gate).With(t.Context(), signin.Routine)
+	await := func(monitor, want string) {
+		t.Helper()
+		check := shippedCheck(t, "mariadb", "mariadb-"+monitor, p.Port, "mon", "")
+		monitoringtest.Await(t, want, func() string { return check(ctx) })
+	}
+	session := func(statements string) {
+		p.Serve("ready", fmt.Sprintf(`sh -c "(echo '%s'; sleep 600) | %s-n"`, statements, client))
+	}
+	endSessions := func() {
+		p.Run(client + `-Ne "SELECT concat('KILL ', id, ';') FROM information_schema.processlist WHERE user = 'root' AND id <> connection_id() ORDER BY id DESC" | ` + client)
+	}
+
+	session("BEGIN; UPDATE t SET depth = 1; SELECT get_lock(1, 0) AS ready;")
+	session("SELECT 1 AS ready; SELECT get_lock(1, 600);")
+	await("transactions", `^ ok oldest_seconds=[3-9] dump_seconds=0 wait_seconds=0 \n`)
+	session("SELECT 1 AS ready; UPDATE t SET depth = 2;")
+	await("transactions", `wait_seconds=[1-9] session \d+ waits for a row lock of session \d+`)
+	endSessions()
+	session("FLUSH TABLES WITH READ LOCK; SELECT 1 AS ready;")
+	session("SELECT 1 AS ready; INSERT INTO t VALUES (1, 1);")
+	await("transactions", `wait_seconds=[1-9] session \d+ is waiting for backup lock`)
+	endSessions()
+
+	p.Run(client + `-e "ALTER USER mon@'127.0.0.1' WITH MAX_USER_CONNECTIONS -1"`)
+	await("connections", `^ warning .*refuses the account mon: .*max_user_connections`)
+}

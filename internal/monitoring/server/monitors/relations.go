@@ -1,0 +1,149 @@
+package monitors
+
+import (
+	"net/netip"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// A site at a node's address depends on that node, and so does the port that leads to it. Each names the checks of
+// that node as its explainers, and the alert engine decides which channel gets which alert.
+
+// server is the node and port of a web check. The port is the URL's scheme if it names none.
+type server struct {
+	node futago.FacilityID
+	port string
+}
+
+// relations are those between the checks of different nodes.
+type relations struct {
+	// hostChecks are the checks that fail when a node is down: its pings, and that of its agent.
+	hostChecks map[futago.FacilityID][]*instance
+	monitored  map[futago.FacilityID]bool
+	servers    map[*instance]server
+	// webChecks are the checks of each server.
+	webChecks map[server][]*instance
+}
+
+func (c *config) findRelations() relations {
+	x := relations{map[futago.FacilityID][]*instance{}, map[futago.FacilityID]bool{}, map[*instance]server{}, map[server][]*instance{}}
+	for _, in := range c.instances {
+		x.monitored[in.node] = true
+		pings := in.policy.Ping != nil && in.policy.Ping.Host == "" && !in.policy.ChecksLocalhost()
+		if pings || in.policy.Agent != nil {
+			x.hostChecks[in.node] = append(x.hostChecks[in.node], in)
+		}
+		if s, known := c.serverOf(in); known {
+			x.servers[in], x.webChecks[s] = s, append(x.webChecks[s], in)
+		}
+	}
+	return x
+}
+
+// page returns the URL that a web check requests first, or "".
+func (in *instance) page() string {
+	if in.policy.HTTP == nil {
+		return ""
+	}
+	page, _ := monitoring.Variables{Node: in.host, InURL: true}.Expand(in.policy.HTTP.Requests()[0].URL) // the check reports a missing variable
+	return page
+}
+
+// serverOf returns the server of a web check whose URL has the address of exactly one node.
+func (c *config) serverOf(in *instance) (_ server, known bool) {
+	u, err := url.Parse(in.page())
+	if err != nil {
+		return server{}, false
+	}
+	address, err := netip.ParseAddr(u.Hostname())
+	if err != nil {
+		return server{}, false
+	}
+	port := u.Port()
+	if port == "" {
+		port = u.Scheme
+	}
+	if slices.Contains(in.host.Addresses, address) {
+		return server{in.node, port}, true
+	}
+	at := c.nodes.Origin(futago.Origin{Address: address.Unmap()})
+	if len(at) != 1 || !c.hasNode(at[0]) {
+		return server{}, false
+	}
+	return server{at[0], port}, true
+}
+
+// hostOfSite returns the other node that serves an instance's page, or "".
+func (c *config) hostOfSite(in *instance) futago.FacilityID {
+	if in.policy.HTTP == nil {
+		return ""
+	}
+	if host := c.relations().servers[in].node; host != in.node {
+		return host
+	}
+	return ""
+}
+
+// explainersOfPage returns those of a web check that gets no response. It waits for the check of its host, but not for
+// the server's own check, which it explains in turn: whichever of the two fails first is sent.
+func (c *config) explainersOfPage(in *instance, now time.Time) (list []alert.Explainer) {
+	s, known := c.relations().servers[in]
+	if !known {
+		return nil
+	}
+	if s.node != in.node {
+		list = c.explainersOfHost(s.node, in.policy.FailurePriority(), now)
+	}
+	for _, other := range c.relations().webChecks[s] {
+		isOwnAndSite := (other.node == s.node) != (in.node == s.node)
+		if isOwnAndSite && len(list) < alert.MaxExplainers {
+			list = append(list, alert.Explainer{Subject: other.subject(""), Priority: other.policy.FailurePriority(), OnlyIfSent: other.node != s.node})
+		}
+	}
+	return list
+}
+
+// explainersOfHost returns the alerts that say that a node is down, for a problem of some priority that depends on it.
+func (c *config) explainersOfHost(node futago.FacilityID, own alert.Priority, now time.Time) (list []alert.Explainer) {
+	const most = 2
+	for _, check := range c.relations().hostChecks[node] {
+		if len(list) < most && c.operates(check.policy.Calendar, now) {
+			list = append(list, check.asExplainer("", check.policy.FailurePriority(), own, now))
+		}
+	}
+	return list
+}
+
+// relate adds the explainers on other nodes to those of a result. The caller holds mu.
+func (e *Engine) relate(c *config, in *instance, r monitoring.Result) {
+	add := func(key string, list []alert.Explainer) {
+		if len(list) == 0 {
+			return
+		}
+		if in.explainers == nil {
+			in.explainers = map[string][]alert.Explainer{}
+		}
+		in.explainers[key] = append(in.explainers[key], list...)
+	}
+	if in.policy.HTTP != nil && r.FailedWhole() && !r[0].HasResponded(in.policy) {
+		add("", c.explainersOfPage(in, e.env.Now()))
+	}
+	for n := 0; in.policy.Kind.ListsPorts && n < len(r); n++ {
+		if r[n].Outcome == monitoring.Down {
+			port, _ := in.state.FindPort(r[n].Key, "")
+			add(r[n].Key, c.explainersOfPort(&port, in.policy.FailurePriority(), e.env.Now()))
+		}
+	}
+}
+
+// endReplacedPage closes the alerts of a web check that has got another URL. Its answer says nothing of the former one. The caller holds mu.
+func (e *Engine) endReplacedPage(in, next *instance) {
+	if before, after := in.page(), next.page(); before != after && before != "" && after != "" {
+		e.remove(in, next.state.Retire(), "the monitor now checks another URL")
+	}
+}
