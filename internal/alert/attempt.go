@@ -46,6 +46,8 @@ type Attempt struct {
 	Removed bool
 	// Done names finished parts, and Only is the message's.
 	Done, Only []string
+	// Over has the alerts that the message has reported as already over.
+	Over []uint64
 }
 
 func failingChannel(name string) Subject {
@@ -93,7 +95,11 @@ func (s *State) Record(now time.Time, r Attempt) {
 		s.failing(now, r, true)
 		s.abandon(now, d)
 	case ended:
+		isWhole := d.recipients() == nil
 		s.delivered(now, q, d)
+		if isWhole && s.traits[r.Channel].Stateless {
+			s.dropEnds(now, r.Channel, r.Over)
+		}
 	default:
 		s.failed(now, q, d, r, progress)
 	}

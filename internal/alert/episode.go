@@ -66,3 +66,33 @@ func (p *policy) needsNoEnd(a *Alert, channel string) bool {
 	wasRestart := a.Condition == Restart && (a.Source == FromRule || a.Degraded)
 	return wasRestart && p.Traits[channel].Stateless
 }
+
+// Over returns the alerts that a message reports as already over.
+func (m *Message) Over() (ids []uint64) {
+	for _, n := range m.Alerts {
+		if n.Over() {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+// dropEnds follows a message that has waited until some of its alerts were over. It has told their ends too.
+func (s *State) dropEnds(now time.Time, channel string, over []uint64) {
+	if len(over) == 0 {
+		return
+	}
+	isNews := func(n Notice) bool { return !n.Priority.Closes() || !slices.Contains(over, n.ID) }
+	for _, d := range slices.Clone(s.queueOf(channel).list) {
+		if !slices.ContainsFunc(d.Alerts, isNews) {
+			s.finish(now, d)
+		}
+	}
+	for _, id := range over {
+		if a := s.live[id]; a != nil && !a.Open() && a.notified(channel) >= 0 && !s.owes(channel, a.Subject) {
+			i := a.notified(channel)
+			a.Notified, a.Closed = slices.Delete(a.Notified, i, i+1), append(a.Closed, channel)
+			s.touch(a)
+		}
+	}
+}

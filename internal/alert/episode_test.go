@@ -2,6 +2,7 @@ package alert_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/futago/futago/internal/alert"
 )
@@ -17,6 +18,10 @@ func episodeWorld(t *testing.T) *world {
 func TestAlreadyOverIsTheLastMessage(t *testing.T) {
 	w := episodeWorld(t)
 	w.play("a=warning; 3s a=ok; 27s > mail:a=warning pager:a=warning; 1m > pager:a=ok; 1h", true)
+	w.broken = map[string]alert.Attempt{"mail": {Error: "refused", Failure: busy(time.Minute)}}
+	w.play("b=warning; 30s > pager:b=warning; b=ok; 30s > pager:b=ok", true)
+	w.broken = nil
+	w.play("1m > mail:b=warning; 1h", true)
 }
 
 func TestRestartHasNoRecovery(t *testing.T) {

@@ -80,6 +80,7 @@ func (w *world) settle() {
 			if a.Error == "" {
 				w.sent = append(w.sent, d.Message)
 			}
+			a.Over = d.Over()
 			w.Record(w.now, a)
 		}
 	}

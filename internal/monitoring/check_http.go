@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/net/http/httpguts"
 
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/credential"
 )
@@ -113,4 +114,13 @@ func (h *HTTP) bytesPerNode() (bytes int64) {
 		bytes += 256 + expandedBytes(s.URL) + int64(len(s.Body)) + expandedBytes(s.Body) + resource.Size(&s.Headers)
 	}
 	return bytes
+}
+
+// Page returns the URL that a web check requests first on a node, or "".
+func (c *Check) Page(n *futago.Node) string {
+	if c.HTTP == nil {
+		return ""
+	}
+	page, _ := Variables{Node: n, InURL: true}.Expand(c.HTTP.Requests()[0].URL) // the check reports a missing variable
+	return page
 }

@@ -81,6 +81,7 @@ func (e Editor) lossesOf(ctx context.Context, p plan) ([]effect.Loss, error) {
 	}
 	for _, find := range []func(context.Context) error{
 		func(ctx context.Context) error { return x.compareMonitors(ctx, nodes) },
+		func(ctx context.Context) error { return x.findReplacedPages(ctx, nodes.Nodes) },
 		x.findPauses, x.compareRules, x.findAlerts, x.findHistoryOfNodes, x.findAgents, x.compareDisplays, x.findIncidents,
 		x.findWork, x.findPlannedRuns, x.findBacklogs,
 	} {

@@ -3,10 +3,17 @@ package checks
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 	"github.com/futago/futago/internal/run/signin"
 )
+
+// openSession returns when a client has run some statements. It then runs more, and stays connected.
+func openSession(p *monitoringtest.Peer, client, first, second string) {
+	p.Serve("started", fmt.Sprintf(`sh -c "echo started; (echo '%s SELECT 4711;'; echo '%s'; sleep 600) | %s >session.txt"`, first, second, client))
+	p.Run(`timeout 60 sh -c 'until grep -qs 4711 session.txt; do sleep 0.1; done' && rm session.txt`)
+}
 
 func TestPostgreSQL_Waits(t *testing.T) {
 	p := monitoringtest.NewPeer(t)
@@ -19,15 +26,13 @@ func TestPostgreSQL_Waits(t *testing.T) {
 		check := shippedCheck(t, "postgresql", "postgresql-"+monitor, p.Port, "mon", "")
 		monitoringtest.Await(t, want, func() string { return check(ctx) })
 	}
-	session := func(ready, statements string) {
-		p.Serve(ready, fmt.Sprintf(`sh -c "(echo '%s'; sleep 600) | psql -e"`, statements))
-	}
+	session := func(first, second string) { openSession(p, "psql", first, second) }
 
-	session("1 row", "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*), pg_advisory_lock(1) FROM orders;")
-	session("pg_advisory_lock", "SELECT pg_advisory_lock(1);")
-	session("CREATE INDEX", "CREATE INDEX CONCURRENTLY ON other (n);")
+	session("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*), pg_advisory_lock(1) FROM orders;", "")
+	session("", "SELECT pg_advisory_lock(1);")
+	session("", "CREATE INDEX CONCURRENTLY ON other (n);")
 	await("transactions", `^ ok oldest_seconds=[3-9] dump_seconds=0 wait_seconds=0 \n`)
-	session("ALTER TABLE", "ALTER TABLE orders ADD m int;")
+	session("", "ALTER TABLE orders ADD m int;")
 	await("transactions", `wait_seconds=[1-9] session \d+ waits for session \d+ of postgres \(psql, idle in transaction\)`)
 	p.Run(`psql -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'psql' AND pid <> pg_backend_pid()"`)
 
@@ -35,7 +40,7 @@ func TestPostgreSQL_Waits(t *testing.T) {
 	await("connections", `^ warning .*refuses the account mon: too many connections for role`)
 	p.Run(`psql -c "ALTER USER mon CONNECTION LIMIT -1" -c "ALTER SYSTEM SET synchronous_standby_names = 'gone'" -c 'SELECT pg_reload_conf()'`)
 	monitoringtest.Await(t, "gone", func() string { return p.Run(`psql -c 'SHOW synchronous_standby_names'`) })
-	session("INSERT", "SELECT pg_sleep(1); INSERT INTO other VALUES (1);")
+	session("", "SELECT pg_sleep(1); INSERT INTO other VALUES (1);")
 	await("transactions", `wait_seconds=[1-9] commits wait for the synchronous standby gone`)
 }
 
@@ -50,23 +55,24 @@ func TestMariaDB_Waits(t *testing.T) {
 	await := func(monitor, want string) {
 		t.Helper()
 		check := shippedCheck(t, "mariadb", "mariadb-"+monitor, p.Port, "mon", "")
-		monitoringtest.Await(t, want, func() string { return check(ctx) })
+		monitoringtest.Await(t, want, func() string {
+			time.Sleep(200 * time.Millisecond) // InnoDB renews its tables only after a tenth of a second without a reader
+			return check(ctx)
+		})
 	}
-	session := func(statements string) {
-		p.Serve("ready", fmt.Sprintf(`sh -c "(echo '%s'; sleep 600) | %s-n"`, statements, client))
-	}
+	session := func(first, second string) { openSession(p, client+"-n", first, second) }
 	endSessions := func() {
 		p.Run(client + `-Ne "SELECT concat('KILL ', id, ';') FROM information_schema.processlist WHERE user = 'root' AND id <> connection_id() ORDER BY id DESC" | ` + client)
 	}
 
-	session("BEGIN; UPDATE t SET depth = 1; SELECT get_lock(1, 0) AS ready;")
-	session("SELECT 1 AS ready; SELECT get_lock(1, 600);")
+	session("BEGIN; UPDATE t SET depth = 1; SELECT get_lock(1, 0);", "")
+	session("", "SELECT get_lock(1, 600);")
 	await("transactions", `^ ok oldest_seconds=[3-9] dump_seconds=0 wait_seconds=0 \n`)
-	session("SELECT 1 AS ready; UPDATE t SET depth = 2;")
+	session("", "UPDATE t SET depth = 2;")
 	await("transactions", `wait_seconds=[1-9] session \d+ waits for a row lock of session \d+`)
 	endSessions()
-	session("FLUSH TABLES WITH READ LOCK; SELECT 1 AS ready;")
-	session("SELECT 1 AS ready; INSERT INTO t VALUES (1, 1);")
+	session("FLUSH TABLES WITH READ LOCK;", "")
+	session("", "INSERT INTO t VALUES (1, 1);")
 	await("transactions", `wait_seconds=[1-9] session \d+ is waiting for backup lock`)
 	endSessions()
 

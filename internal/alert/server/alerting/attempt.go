@@ -18,7 +18,7 @@ import (
 
 // attempt sends a message once.
 func attempt(ctx context.Context, courier Courier, cfg *config, d alert.Delivery) alert.Attempt {
-	a := alert.Attempt{Channel: d.Channel, Number: d.Number, Routine: d.Number == 0, Only: d.Only}
+	a := alert.Attempt{Channel: d.Channel, Number: d.Number, Routine: d.Number == 0, Only: d.Only, Over: d.Over()}
 	channel, traits := cfg.channels[d.Channel], cfg.Traits[d.Channel]
 	if channel == nil || traits.Heartbeat > 0 && !a.Routine {
 		a.Error, a.Removed = "the channel was removed", true

@@ -45,14 +45,7 @@ func (c *config) findRelations() relations {
 	return x
 }
 
-// page returns the URL that a web check requests first, or "".
-func (in *instance) page() string {
-	if in.policy.HTTP == nil {
-		return ""
-	}
-	page, _ := monitoring.Variables{Node: in.host, InURL: true}.Expand(in.policy.HTTP.Requests()[0].URL) // the check reports a missing variable
-	return page
-}
+func (in *instance) page() string { return in.policy.Page(in.host) }
 
 // serverOf returns the server of a web check whose URL has the address of exactly one node.
 func (c *config) serverOf(in *instance) (_ server, known bool) {
