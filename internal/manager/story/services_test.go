@@ -92,7 +92,7 @@ func (d *database) result(a *monitoring.Assignment) monitoring.Result {
 	case d.faulty == a.Monitor:
 		return monitoring.Result{{Outcome: monitoring.Failed, Message: "the query has an error"}}
 	}
-	return monitoring.Result{monitoring.Item{}.With("used_percent", 1).With("oldest_seconds", 0).With("dump_seconds", 0).With("retained_bytes", 0).With("lag_seconds", 0)}
+	return monitoring.Result{monitoring.Item{}.With("used_percent", 1).With("oldest_seconds", 0).With("dump_seconds", 0).With("wait_seconds", 0).With("retained_bytes", 0).With("lag_seconds", 0)}
 }
 
 // run plays the agent for some time. What a leader does not take is repeated.

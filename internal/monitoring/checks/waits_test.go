@@ -65,8 +65,8 @@ func TestMariaDB_Waits(t *testing.T) {
 		p.Run(client + `-Ne "SELECT concat('KILL ', id, ';') FROM information_schema.processlist WHERE user = 'root' AND id <> connection_id() ORDER BY id DESC" | ` + client)
 	}
 
-	session("BEGIN; UPDATE t SET depth = 1; SELECT get_lock(1, 0);", "")
-	session("", "SELECT get_lock(1, 600);")
+	session("BEGIN; UPDATE t SET depth = 1; SELECT get_lock(user(), 0);", "")
+	session("", "SELECT get_lock(user(), 600);")
 	await("transactions", `^ ok oldest_seconds=[3-9] dump_seconds=0 wait_seconds=0 \n`)
 	session("", "UPDATE t SET depth = 2;")
 	await("transactions", `wait_seconds=[1-9] session \d+ waits for a row lock of session \d+`)

@@ -83,7 +83,11 @@ func TestSimSafeModeFindsTheMonitor(t *testing.T) {
 
 		s.Set(monitoring.Monitors, `{"name":"bomb","on":"linux","every":"2s","http":{"url":"http://web.test/"}}`)
 		awaitSuspended(s)
-		ops.Await("bomb", alert.OK)
+		ops.Await("bomb", alert.Removed) // it has another URL
+		time.Sleep(5 * time.Second)
+		if got := priorityOf(s, "bomb"); got != alert.OK {
+			s.Errorf("the corrected monitor is %s", got)
+		}
 	})
 }
 

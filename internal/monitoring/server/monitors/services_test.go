@@ -91,7 +91,7 @@ func TestSimServiceHasOneAlert(t *testing.T) {
 		h.failedUnits("db.service")
 		want(monitoring.Item{Outcome: monitoring.Failed, SignIn: monitoring.Unreached}, "critical mariadb-connections")
 		h.failedUnits()
-		want(monitoring.Item{}.With("used_percent", 1).With("oldest_seconds", 0).With("dump_seconds", 0).With("lag_seconds", 0))
+		want(monitoring.Item{}.With("used_percent", 1).With("oldest_seconds", 0).With("dump_seconds", 0).With("wait_seconds", 0).With("lag_seconds", 0))
 	})
 }
 
