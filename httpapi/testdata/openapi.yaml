@@ -786,6 +786,13 @@ components:
         stale:
           description: Its monitor has had no result since the node's parents were down.
           type: boolean
+        ties:
+          description: The other ports that fail with its own. Their alerts are told as one.
+          items:
+            $ref: "#/components/schemas/AlertTie"
+          type:
+            - array
+            - "null"
         unit:
           description: The job unit that the alert is about.
           type: string
@@ -1669,6 +1676,16 @@ components:
         - name
         - node
         - key
+      type: object
+    AlertTie:
+      properties:
+        condition:
+          type: string
+        node:
+          type: string
+      required:
+        - node
+        - condition
       type: object
     Allowance:
       properties:
@@ -2780,6 +2797,9 @@ components:
           type: object
         on_battery:
           description: The value that says that a UPS has lost its input power.
+          type: string
+        part:
+          description: "The OID by which rules name its fault in part. Default: that of the state."
           type: string
         warning:
           additionalProperties:

@@ -173,6 +173,9 @@ func (o *postOffice) play(x episode) []alert.Message {
 		end = problemStart.Add(x.begin[0].Expire)
 	}
 	messages = append(messages, o.step(end, x.end)...)
+	if _, isLink := x.begin[0].Condition.Port(); isLink { // its recovery waits
+		messages = append(messages, o.step(end.Add(time.Minute), nil)...)
+	}
 	o.step(end, []alert.Signal{{Subject: x.begin[0].Subject, Priority: alert.Removed}})
 	return messages
 }
