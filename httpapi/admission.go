@@ -94,13 +94,17 @@ func admit(w http.ResponseWriter, r *http.Request, need budget.Need, explain fun
 		need.Bytes += copies * int64(size)
 		return account.Reserve(r.Context(), need)
 	}
+	parsing := fileMemory(need.Route, r, body)
+	if err := account.CheckFile(parsing); err != nil {
+		return err
+	}
 	shape := jsoncheck.Measure(body)
 	if err := shape.CheckPaths(); err != nil {
 		return err
 	}
 	tooMany := shape.CheckItems()
 	if tooMany == nil {
-		need.Bytes += shape.Memory()
+		need.Bytes += max(shape.Memory(), parsing)
 		return account.Reserve(r.Context(), need)
 	}
 	if explain == nil {
@@ -170,7 +174,7 @@ const maxPageBody = 4 << 20
 func admitPage(account *budget.Request, r *http.Request, route string) error {
 	need := needOf(route)
 	if r.Method == http.MethodPost {
-		const perByte = 64 // a form may have YAML
+		const perByte = 64 // a form is decoded, and shown again
 		need.MaxBody = maxPageBody
 		need.Bytes = smallWork + perByte*maxPageBody
 		if r.ContentLength >= 0 {

@@ -18,8 +18,7 @@ import (
 const (
 	repositoryPath   = "/api/v1/repository"
 	registrationPath = "/api/v1/settings/registration"
-	// maxRepositoryBytes has room for some 20,000 nodes. Reading them takes thirty times as
-	// much memory.
+	// maxRepositoryBytes has room for some 20,000 nodes with all their fields.
 	maxRepositoryBytes = 8 << 20
 )
 

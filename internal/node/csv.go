@@ -197,6 +197,9 @@ func (e *Edit) ImportCSV(in io.Reader) error {
 	if err != nil {
 		return err
 	}
+	if err := e.checkImported(len(rows) - 1); err != nil {
+		return err
+	}
 	table, err := tableOf(rows[0].Cells)
 	if err != nil {
 		return fmt.Errorf("line %d: %w", rows[0].Line, err)

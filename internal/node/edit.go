@@ -241,9 +241,10 @@ func (e *Edit) Change() (c futago.RepositoryChange, err error) {
 		}
 	}
 	c.Remove = slices.Sorted(maps.Keys(e.gone))
+	var nodes []*futago.Node // they are copied only once their number is known to be allowed
 	for _, id := range slices.Sorted(maps.Keys(e.nodes)) {
 		if n, old := e.nodes[id], e.x.node(id); n != nil && (old == nil || e.gone[id] || !same(n, old)) {
-			c.Nodes = append(c.Nodes, *n)
+			nodes = append(nodes, n)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(e.scopes)) {
@@ -251,13 +252,20 @@ func (e *Edit) Change() (c futago.RepositoryChange, err error) {
 			c.Scopes = append(c.Scopes, *s)
 		}
 	}
-	return c, e.checkSize(c)
+	if err := e.checkSize(len(nodes) + len(c.Scopes) + len(c.Remove)); err != nil {
+		return futago.RepositoryChange{}, err
+	}
+	c.Nodes = slices.Grow(c.Nodes, len(nodes))
+	for _, n := range nodes {
+		c.Nodes = append(c.Nodes, *n)
+	}
+	return c, nil
 }
 
 // checkSize enforces the limits. A repository that is already too large may still change and shrink.
-func (e *Edit) checkSize(c futago.RepositoryChange) error {
-	if n := len(c.Nodes) + len(c.Scopes) + len(c.Remove); n > limits.ChangedFacilities {
-		return invalid("the change affects %d nodes and scopes, and the limit is %d", n, limits.ChangedFacilities).WithAction("split it")
+func (e *Edit) checkSize(affected int) error {
+	if affected > limits.ChangedFacilities {
+		return invalid("the change affects %d nodes and scopes, and the limit is %d", affected, limits.ChangedFacilities).WithAction("split it")
 	}
 	growth := 0
 	for id, n := range e.nodes {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/limits"
 )
 
 // Import puts all nodes and scopes of r. With prune it removes the others. When r has a
@@ -13,6 +14,9 @@ func (e *Edit) Import(r futago.Repository, prune bool) error {
 	if have := e.x.revision; hasRevision(r) && r.Revision != have {
 		return futago.Errorf(futago.CodeConflict, "the repository has changed: it is at revision %d, and the import is based on revision %d", have, r.Revision).
 			WithAction("export it again and make the change there, or leave the revision out to import anyway")
+	}
+	if err := e.checkImported(len(r.Nodes)); err != nil {
+		return err
 	}
 	stays := make(map[futago.FacilityID]bool, len(r.Nodes)+len(r.Scopes))
 	once := func(id futago.FacilityID) error {
@@ -40,6 +44,14 @@ func (e *Edit) Import(r futago.Repository, prune bool) error {
 		e.prune(stays)
 	}
 	return first(putAll(r.Nodes, e.PutNode), putAll(r.Scopes, e.PutScope), putAll(kept, e.PutScope))
+}
+
+// checkImported refuses more nodes than a repository can have, before any of them is copied.
+func (e *Edit) checkImported(count int) error {
+	if count > limits.Nodes && count > len(e.x.Nodes(futago.ScopeAll)) {
+		return invalid("the import has %d nodes, and the limit is %d", count, limits.Nodes).WithAction("remove unused nodes")
+	}
+	return nil
 }
 
 // prune removes what does not stay.

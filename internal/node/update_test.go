@@ -59,18 +59,18 @@ func TestUpdated_EqualsRebuilt(t *testing.T) {
 
 func TestCheckSize(t *testing.T) {
 	e := New([]futago.Node{{ID: "old"}}, nil).Edit()
-	if e.checkSize(futago.RepositoryChange{Remove: make(idList, limits.ChangedFacilities+1)}) == nil {
+	if e.checkSize(limits.ChangedFacilities+1) == nil {
 		t.Error("an oversized change is accepted")
 	}
 	node := &futago.Node{}
 	for i := range limits.Nodes {
 		e.nodes[numbered("n", i)] = node
 	}
-	if e.checkSize(futago.RepositoryChange{}) == nil {
+	if e.checkSize(0) == nil {
 		t.Error("one node too many is accepted")
 	}
 	e.nodes["old"] = nil
-	if err := e.checkSize(futago.RepositoryChange{}); err != nil {
+	if err := e.checkSize(0); err != nil {
 		t.Error(err)
 	}
 }

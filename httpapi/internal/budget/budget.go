@@ -23,6 +23,8 @@ type Budget struct {
 	essential *pool // status, and what repairs a cluster
 	agents    *pool // the bodies that agents send
 	streams   *pool // the pages that live streams are reading
+	// maxFile is the memory for parsing one file. A request that needs so much runs beside no other of its size.
+	maxFile int64
 
 	mu sync.Mutex // guards replies
 	// replies has what the recent replies of each route needed.
@@ -35,6 +37,7 @@ func New(memory int64) *Budget {
 	return &Budget{
 		bodies: newPool(5 * part), ordinary: newPool(5 * part), large: newPool(16 * part),
 		essential: newPool(part), agents: newPool(2 * part), streams: newPool(3 * part),
+		maxFile: memory / 8 * 3,
 		replies: map[string]int64{},
 	}
 }

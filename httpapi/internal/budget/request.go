@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/httpapi/internal/slots"
+	"github.com/futago/futago/internal/futago"
 )
 
 const (
@@ -138,6 +139,15 @@ func (q *Request) readPieces(to *bytes.Buffer, from io.Reader) error {
 type failingReader struct{ err error }
 
 func (f failingReader) Read([]byte) (int, error) { return 0, f.err }
+
+// CheckFile refuses a file whose parser needs more memory than the manager can ever spare.
+func (q *Request) CheckFile(memory int64) error {
+	if memory <= q.budget.maxFile {
+		return nil
+	}
+	refusal := futago.Errorf(futago.CodeInvalid, "reading the file may take %d MiB of memory, and this manager allows %d MiB", memory>>20+1, q.budget.maxFile>>20)
+	return refusal.WithAction("split it")
+}
 
 // Reserve takes the memory for the request's work, and for a reply like the route's recent ones.
 func (q *Request) Reserve(ctx context.Context, need Need) error {

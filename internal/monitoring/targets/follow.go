@@ -21,6 +21,7 @@ import (
 
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource/yamljson"
 )
 
 // Group is an entry of a file_sd file.
@@ -140,6 +141,9 @@ func readFile(path string) ([]Group, error) {
 	}
 	if len(text) > limits.FileBytes {
 		return nil, fmt.Errorf("it exceeds %d MiB", limits.FileBytes>>20)
+	}
+	if err := yamljson.Measure(text).Check(); err != nil {
+		return nil, err
 	}
 	var groups []Group
 	decoder := yaml.NewDecoder(strings.NewReader(string(text)))

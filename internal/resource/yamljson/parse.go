@@ -16,14 +16,11 @@ import (
 
 const quoteIt = "put the value in quotes"
 
-// maxItems bounds the lines and commas of a file, because the YAML library cannot be stopped once it parses.
-const maxItems = 2_000_000
-
 // parse returns the documents of a file. JSON has its own parser, because the YAML library
 // rejects some of its escapes.
 func parse(text string) (docs []*yaml.Node, _ error) {
-	if strings.Count(text, "\n")+strings.Count(text, ",") > maxItems {
-		return nil, futago.Errorf(futago.CodeInvalid, "the file has more than %d lines and list items", maxItems)
+	if err := Measure([]byte(text)).Check(); err != nil {
+		return nil, err
 	}
 	if docs, ok := parseJSON(text); ok {
 		return docs, nil

@@ -32,6 +32,9 @@ const maxAliased = 200_000
 // maxAliasedBytes bounds the text that comes from aliases.
 const maxAliasedBytes = 32 << 20
 
+// maxObjects bounds the objects in a file's lists, which take more memory than their text.
+const maxObjects = 250_000
+
 // maxDepth bounds aliases within each other: one that contains itself would fill the stack.
 const maxDepth = 100
 
@@ -80,11 +83,15 @@ func readList(file []byte, list reflect.Value, resolve func(secretref.Reference)
 			into = next
 		}
 		if err := r.read(n, into); err != nil {
+			if !r.isExhausted() {
+				r.mistakes.note(err)
+				return r.mistakes.err()
+			}
 			return err
 		}
 		list.Set(reflect.AppendSlice(list, next))
 	}
-	return nil
+	return r.mistakes.err()
 }
 
 type reader struct {
@@ -94,8 +101,15 @@ type reader struct {
 	key   string // of the map entry around the current value
 	field string // of the object around the current value
 	// resolve is nil where secret references are refused.
-	resolve func(secretref.Reference) string
+	resolve  func(secretref.Reference) string
+	objects  int // in lists so far
+	mistakes mistakes
+	// hasStopped says that the file has met a limit other than those of aliases.
+	hasStopped bool
 }
+
+// isExhausted reports whether the file has met a limit, so that the rest is not read.
+func (r *reader) isExhausted() bool { return r.hasStopped || r.left < 0 || r.bytes > maxAliasedBytes }
 
 func wrong(n *yaml.Node, format string, args ...any) *futago.Error {
 	if n.Line == 0 { // it is not from a file
@@ -160,13 +174,29 @@ func (r *reader) items(n *yaml.Node, v reflect.Value) error {
 			return checkNull(n.Content[0], v.Type())
 		}
 	}
+	ofObjects := v.Type().Elem().Kind() == reflect.Struct && !isScalar(v.Type().Elem())
+	if ofObjects {
+		r.objects += len(items)
+	}
+	if r.objects > maxObjects {
+		r.hasStopped = true
+		return wrong(n, "the file has more than %d objects", maxObjects).WithAction("split it")
+	}
 	v.Set(reflect.MakeSlice(v.Type(), len(items), len(items)))
 	for i, item := range items {
 		if isNull(item) && item.Style&yaml.TaggedStyle == 0 && v.Type().Elem().Kind() == reflect.String {
 			return notText(item)
 		}
-		if err := r.read(item, v.Index(i)); err != nil {
+		err := r.read(item, v.Index(i))
+		if err == nil {
+			continue
+		}
+		if !ofObjects || r.depth > 0 || r.isExhausted() {
 			return err
+		}
+		if !r.mistakes.note(err) {
+			r.hasStopped = true
+			return r.mistakes.first[0]
 		}
 	}
 	return nil

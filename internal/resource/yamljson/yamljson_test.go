@@ -125,7 +125,8 @@ func TestWrite_IsRead(t *testing.T) {
 func TestRead_RefusesWhatExpandsTooFar(t *testing.T) {
 	for file, want := range map[string]string{
 		"names: [&k " + strings.Repeat("x", 500_000) + strings.Repeat(", *k", 100) + "]": "aliases expand to more than 32 MiB",
-		"names: [" + strings.Repeat("a,", maxItems+1) + "]":                              "more than 2000000 lines and list items",
+		"names: [" + strings.Repeat("a,", maxValues) + "]":                               "more than 2500000 keys, values and comments",
+		"things: [" + strings.Repeat("{},", maxObjects) + "]":                            "more than 250000 objects",
 	} {
 		if _, err := ReadOne[thing]([]byte(file)); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
