@@ -66,7 +66,7 @@ func TestMail(t *testing.T) {
 		{"servers: PLAIN, to: ops@example.com", "none", ""},
 		{"servers: [HANGS, PLAIN], to: ops@example.com", "none", ""},
 		{"servers: PLAIN, to: [gone@example.com, ops@example.com]", "none", "gone@example.com"},
-		{"servers: PLAIN, to: ops@example.com, user: u, password: pw", "", "does not offer STARTTLS"},
+		{"servers: PLAIN, to: ops@example.com, user: u, password: pw", "", "credentials are never sent unencrypted"},
 		{"servers: STARTTLS, to: ops@example.com, user: u, password: wrong", "", "535"},
 		{"servers: STARTTLS, to: ops@example.com, user: u, password: pw", "password", ""},
 		{"servers: TLS, security: tls, to: ops@example.com, user: u, password: pw", "password", ""},
