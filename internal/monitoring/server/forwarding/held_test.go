@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/metric/timeseries"
@@ -199,6 +201,43 @@ func TestSimStatusSaysWhyItIsBehind(t *testing.T) {
 			s.Errorf("got %+v", got)
 		}
 		time.Sleep(2 * time.Minute)
+		expectCaughtUp(s)
+	})
+}
+
+func TestSimStoreThatLimitsTheRateOfSamples(t *testing.T) {
+	const rounds, perSecond, burst = 48, 120, 600
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops, store := s.RouteAll(), &prometheus{series: map[string][]timeseries.Point{}}
+		limiter, start := rate.NewLimiter(perSecond, burst), time.Now()
+		s.Serve("store.test", func(w http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body) // a part does not decode
+			request, _ := timeseries.DecodeWrite(body)
+			count := 0
+			_ = request.Series.Each(func(*exposition.Sample) error {
+				count++
+				return nil
+			})
+			if at := time.Since(start); at > 20*time.Second && at < 50*time.Second {
+				w.WriteHeader(http.StatusBadGateway)
+			} else if !limiter.AllowN(time.Now(), count) {
+				w.WriteHeader(http.StatusTooManyRequests)
+			} else if err := store.take(request.Series); err != nil {
+				http.Error(w, err.Error(), http.StatusBadRequest)
+			}
+		})
+		s.Set(destination.Destinations, `{"name":"store","remote_write":{"url":"http://store.test/"}}`)
+		time.Sleep(2 * time.Second)
+		var want []float64
+		for i := range rounds {
+			want = append(want, float64(i))
+			writeSeries(s, 1, 200, float64(i))
+			time.Sleep(5 * time.Second)
+		}
+		time.Sleep(5 * time.Second)
+		if got := store.values("m200"); !slices.Equal(got, want) || len(ops.Accepted()) > 0 {
+			s.Errorf("the store has %v, and operators got %+v", got, ops.Accepted())
+		}
 		expectCaughtUp(s)
 	})
 }

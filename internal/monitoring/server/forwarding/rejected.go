@@ -107,8 +107,12 @@ func (r *request) drop(ctx context.Context, list []timeseries.Sample, reply refu
 
 func (s *sender) reportDropped(ctx context.Context, list []timeseries.Sample, reply refusal) {
 	s.receiver.Took() // the fault lay in the samples, so it begins no outage
+	if time.Since(s.droppedAt) > lossAlert {
+		s.dropped = 0
+	}
+	s.dropped, s.droppedAt = s.dropped+len(list), time.Now()
 	followed, single := firstOfSeries(list)
-	s.lost(ctx, fmt.Sprintf("the receiver rejected samples: %v (samples: %d, series: %d)", reply.ReplyError, len(list), len(followed)+len(single)))
+	s.lost(ctx, fmt.Sprintf("the receiver rejected samples: %v (samples: %d, series: %d)", reply.ReplyError, s.dropped, len(followed)+len(single)))
 }
 
 // search sends what the receiver takes of a refused request, and returns the rest.

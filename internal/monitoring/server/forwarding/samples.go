@@ -28,6 +28,12 @@ type series struct {
 	lastTaken []timeseries.Sample
 	// witnessTurn selects the next request that tests whether the receiver takes anything.
 	witnessTurn int
+	// limitsSamples says that the receiver has throttled a full request, and taken a small one.
+	// It then gets one batch at a time, until it has caught up.
+	limitsSamples bool
+	// dropped counts the rejected samples while their alert is open, and droppedAt is the time of the last.
+	dropped   int
+	droppedAt time.Time
 	barred
 }
 
@@ -72,8 +78,9 @@ func (s *sender) readPage(ctx context.Context) (p page, _ error) {
 			return p, err
 		}
 		count, size = count+len(list), size+len(b.Data)
-		p.more = count > requestSamples || size >= batchBytes
-		if count > requestSamples && len(p.batches) > 0 {
+		isFull := len(p.batches) > 0 && (count > requestSamples || s.limitsSamples)
+		p.more = isFull || count > requestSamples || size >= batchBytes
+		if isFull {
 			break
 		}
 		p.batches, p.last = append(p.batches, list), b.Number
@@ -100,11 +107,17 @@ func (s *sender) sendSamples(ctx context.Context) (last uint64, more bool, _ err
 	} else {
 		err = s.sendInDoubt(ctx, p)
 	}
-	if _, isOfThePage := errors.AsType[passedOver](err); isOfThePage {
+	if failure, isOfThePage := errors.AsType[passedOver](err); isOfThePage {
+		s.noteProblem(failure)
+		if len(p.batches) > 1 && destination.ReplyOf(failure.error).Verdict == peer.Busy {
+			s.limitsSamples, s.settled = true, false
+			return s.cursor.Last, true, nil
+		}
 		s.hold(seriesOf(slices.Concat(p.batches...)), s.cursor.Last)
 		return p.last, true, nil
 	}
 	if err == nil {
+		s.limitsSamples = s.limitsSamples && p.more
 		err = s.retryBarred(ctx)
 	}
 	return p.last, p.more, err

@@ -116,10 +116,15 @@ func (s *sender) backOff(ctx context.Context, err error) {
 	if s.receiver.Stuck(time.Now()) {
 		s.failed(ctx, err)
 	}
+	s.noteProblem(err)
+	s.rest(ctx, s.receiver.NextAttempt())
+}
+
+// noteProblem keeps a failure for the destination's status.
+func (s *sender) noteProblem(err error) {
 	if s.hasVersion9() {
 		s.cursor.Problem = shorten.Marked(err.Error(), maxProblem)
 	}
-	s.rest(ctx, s.receiver.NextAttempt())
 }
 
 func (s *sender) hasVersion9() bool { return s.replica.Machine.Version() >= clusterversion.V9 }
@@ -216,7 +221,8 @@ func (s *sender) step(ctx context.Context) (more bool, _ error) {
 	if err != nil {
 		return false, errors.Join(err, s.commit(ctx))
 	}
-	if !more && s.receiver.Failures == 0 {
+	hasCaughtUp := !more && s.receiver.Failures == 0 && len(s.cursor.Held) == 0
+	if hasCaughtUp {
 		s.cursor.Problem = ""
 	}
 	nextRepeats, moreRepeats, err := s.sendRepeats(ctx)
