@@ -3,11 +3,13 @@ package httpapi
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/event/community"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/futago"
@@ -72,13 +74,14 @@ func (a *API) eventOperations(api huma.API) {
 		Order  string `query:"order" enum:"desc,asc" default:"desc" doc:"Newest first, or oldest first."`
 		Late   bool   `query:"late" doc:"Instead of the period's events, those that arrived after it and belong to it by their sender's time. Needs to."`
 		Limit  int    `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Page size."`
+		Notes  bool   `query:"notes" doc:"Add the confirmations, comments and MIB names of the page's events."`
 		Consistent
 	}
 	read(a, api, huma.Operation{
 		OperationID: "list-events", Path: eventsPath, Tags: tags, Summary: "List and search events",
 		Description: "One page. When next is set, it is the cursor of the next page: before it, or after it when the order is asc. " +
 			"When complete is false the search timed out, and next continues from there.",
-	}, rest.Reads("events"), func(ctx context.Context, in *listInput) (*body[futago.EventPage], error) {
+	}, rest.Reads("events"), func(ctx context.Context, in *listInput) (*body[eventnote.EventPage], error) {
 		q, err := in.query()
 		if err != nil {
 			return nil, err
@@ -98,7 +101,12 @@ func (a *API) eventOperations(api huma.API) {
 		if page.Events == nil {
 			page.Events = []futago.Event{}
 		}
-		return &body[futago.EventPage]{page}, err
+		out := &body[eventnote.EventPage]{eventnote.EventPage{EventPage: page}}
+		if err == nil && in.Notes {
+			out.Body.Notes, err = a.services(ctx).Alerts.EventNotes(ctx, page.Events)
+			out.Body.Notes = slices.DeleteFunc(out.Body.Notes, eventnote.View.IsEmpty)
+		}
+		return out, err
 	})
 	op := huma.Operation{
 		OperationID: "get-event", Path: eventsPath + "/{id}", Tags: tags, Summary: "One event",

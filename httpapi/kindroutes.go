@@ -190,6 +190,7 @@ type pageOutput struct {
 func (r kindRoutes) registerList() {
 	op := r.operation("list-"+r.Plural, http.MethodGet, "List "+r.Plural, r.list.doc, nil, reflect.SliceOf(r.list.item))
 	r.addOption(&op, r.list.option)
+	r.addOption(&op, r.definitionsOption())
 	r.addOption(&op, r.situationOption())
 	read(r.a, r.api, op, r.readers, func(ctx context.Context, in *pageInput) (*pageOutput, error) {
 		if err := r.a.verify(ctx, in.Consistent); err != nil {
@@ -212,11 +213,16 @@ func (r kindRoutes) registerList() {
 			if r.list.option != nil && optionOf(ctx, r.list.option.Name) != "" {
 				query.Set(r.list.option.Name, optionOf(ctx, r.list.option.Name))
 			}
-			if flagOf(ctx, situationField) {
-				query.Set(situationField, "true")
+			for _, flag := range []string{situationField, definitions} {
+				if flagOf(ctx, flag) {
+					query.Set(flag, "true")
+				}
 			}
 			query.Set("after", list[in.Limit-1].name)
 			out.Link = fmt.Sprintf(`<%s?%s>; rel="next"`, r.Path(), query.Encode())
+		}
+		if err == nil && flagOf(ctx, definitions) {
+			list, err = r.definitionsOf(ctx, list)
 		}
 		if err == nil {
 			err = r.addSituations(ctx, list)

@@ -100,8 +100,21 @@ func (m *Manager) ownDiag(since time.Time) []supportbundle.Source {
 		}},
 		// Grouped: listing each one would stop the process for too long.
 		{Name: "goroutines.txt", Write: func(w io.Writer) error { return pprof.Lookup("goroutine").WriteTo(w, 1) }},
+		{Name: "cpu.pprof", Write: writeCPUProfile},
 		{Name: "metrics.txt", Write: m.writeMetrics},
 	}, supportbundle.Host(m.dir.Path())...)
+}
+
+// profileTime is how long a support bundle samples what each manager is doing.
+const profileTime = 2 * time.Second
+
+func writeCPUProfile(w io.Writer) error {
+	if err := pprof.StartCPUProfile(w); err != nil {
+		return err
+	}
+	time.Sleep(profileTime)
+	pprof.StopCPUProfile()
+	return nil
 }
 
 func (m *Manager) writeMetrics(w io.Writer) error {

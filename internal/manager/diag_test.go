@@ -107,7 +107,7 @@ func TestManager_Diag(t *testing.T) {
 	all := s.diag(futago.MemberB)
 	for name, word := range map[string]string{
 		"status.json": `"redundancy"`, "timeline.txt": " a manager    INFO  acting as leader",
-		"a/config.toml": "syslog", "a/settings.json": `"ops"`, "a/node.json": `"cluster_id"`, "a/goroutines.txt": "goroutine profile", "a/metrics.txt": "futago_applied_index",
+		"a/config.toml": "syslog", "a/settings.json": `"ops"`, "a/node.json": `"cluster_id"`, "a/goroutines.txt": "goroutine profile", "a/cpu.pprof": "\x1f\x8b", "a/metrics.txt": "futago_applied_index",
 		"a/diary.jsonl": "manager starting", "b/diary.jsonl": "manager starting", "a/kernel.txt": "Linux", "b/disks.txt": "raft.db", "b/member.json": `"running"`,
 	} {
 		if !strings.Contains(all[name], word) {

@@ -221,10 +221,13 @@ type execCmd struct {
 	Dir string `arg:"" help:"Directory of the run."`
 }
 
+// longRun is the time after which a shim's memory matters more than the work of releasing it.
+const longRun = time.Second
+
 // Run holds one command, or does a task. The agent reads why that was not possible.
 func (c *execCmd) Run(*Env) error {
 	memlimit.Set(memlimit.Shim)
-	releaseStartupPages()
+	time.AfterFunc(longRun, releaseStartupPages)
 	err := shim.Hold(c.Dir, os.Stdout, func() (task.Managers, error) {
 		cfg, err := config.LoadAgent(c.Config)
 		if err != nil {

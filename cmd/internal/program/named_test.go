@@ -19,17 +19,22 @@ type testGrammar struct {
 	Sessions struct{} `cmd:""`
 	Manual   struct{} `cmd:"" name:"help"`
 	Verbose  bool
+	DataDir  string `short:"d"`
 }
 
 func TestOnlyTheNamedCommandIsBuilt(t *testing.T) {
 	const all = "what-if job session sessions help"
 	for line, want := range map[string]string{
-		"what-if":       "what-if",
-		"batch":         "job",
-		"job --verbose": "job",
-		"sessions":      "session sessions",
-		"--verbose job": all,
-		"help":          all,
+		"what-if":                  "what-if",
+		"batch":                    "job",
+		"job --verbose":            "job",
+		"sessions":                 "session sessions",
+		"--verbose job":            "job",
+		"--data-dir job what-if":   "what-if",
+		"-d job --verbose what-if": "what-if",
+		"--data-dir=x job":         "job",
+		"-dx job":                  all,
+		"help":                     all,
 	} {
 		var built []string
 		l := Line{Args: strings.Fields(line), Out: io.Discard, Err: io.Discard, Grammar: &testGrammar{}, ReadGrammar: []string{"help"}}

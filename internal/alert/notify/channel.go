@@ -120,10 +120,12 @@ func (c *Channel) tlsConfig(host string) *tls.Config {
 
 func (c *Channel) timeout() time.Duration { return cmp.Or(c.Timeout.D(), 30*time.Second) }
 
+const maxChannels = 200
+
 // Channels declares channels. A command runs on the managers, so only admins may set one.
 var Channels = resource.Declare(resource.Declaration[Channel]{
 	Info: resource.Info{
-		Name: "channel", Plural: "channels", Class: alert.ClassChannel, Write: futago.RoleOperator, AdminField: "command", Limit: 200,
+		Name: "channel", Plural: "channels", Class: alert.ClassChannel, Write: futago.RoleOperator, AdminField: "command", Limit: maxChannels,
 		Doc:     "A channel is a destination of notifications. Only admins may set a command.",
 		Example: "name: ops\nmail:\n  servers: [mail.example.com:587]\n  from: futago@example.com\n  to: [ops@example.com]",
 	},
@@ -180,6 +182,9 @@ type Sender struct {
 
 	mu     sync.Mutex
 	tokens map[string]cachedToken // by channel
+
+	connectionsMu sync.Mutex
+	connections   map[string]connections // by channel
 }
 
 // Send makes one attempt, within the channel's timeout. The channel's secrets are open.

@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"golang.org/x/net/http/httpguts"
@@ -41,19 +40,6 @@ func (e Endpoint) validate() error {
 		}
 	}
 	return nil
-}
-
-// httpClient follows no redirect: that would turn a POST into a GET and report success.
-func (s *Sender) httpClient(c *Channel) *http.Client {
-	transport := &http.Transport{DialContext: s.Dial, TLSClientConfig: c.tlsConfig(""), DisableKeepAlives: true}
-	transport.TLSHandshakeTimeout = c.timeout() + time.Second // a handshake outlives a request that has timed out
-	if s.Dial == nil {
-		transport.Proxy = http.ProxyFromEnvironment
-	}
-	return &http.Client{
-		Transport:     transport,
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	}
 }
 
 func post[T any](ctx context.Context, e Endpoint, l *letter, payload T) error {

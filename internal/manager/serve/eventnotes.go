@@ -2,6 +2,7 @@ package serve
 
 import (
 	"context"
+	"slices"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
@@ -20,18 +21,43 @@ func (s Alerts) EventNotes(ctx context.Context, events []futago.Event) ([]eventn
 	if err != nil {
 		return nil, err
 	}
+	notes, err := notesOf(ctx, replica.Records(), events)
+	if err != nil {
+		return nil, err
+	}
 	views := make([]eventnote.View, len(events))
 	for i, e := range events {
 		v := &views[i]
-		if v.Note, _, err = eventnote.Notes.Get(ctx, replica.Records(), alert.DocName(e.ID)); err != nil {
-			return nil, err
-		}
+		v.Note = notes[e.ID]
 		v.Event = e.ID
 		if e.Trap.SNMP != nil && e.Trap.SNMP.TrapOID != "" {
 			v.Named = names.Line(e.Trap.SNMP)
 		}
 	}
 	return views, nil
+}
+
+// notesOf returns at least the notes of some events. Few events have one, so it goes from note to note.
+func notesOf(ctx context.Context, r record.Reader, events []futago.Event) (map[uint64]eventnote.Note, error) {
+	ids := make([]uint64, len(events))
+	for i := range events {
+		ids[i] = events[i].ID
+	}
+	slices.Sort(ids)
+	notes := map[uint64]eventnote.Note{}
+	var reached uint64
+	for _, id := range ids {
+		if id <= reached {
+			continue
+		}
+		next, err := eventnote.Notes.Scan(ctx, r, record.Range{After: alert.DocName(id - 1), Limit: 1})
+		if err != nil || len(next) == 0 {
+			return notes, err
+		}
+		reached = next[0].Event
+		notes[reached] = next[0]
+	}
+	return notes, nil
 }
 
 // ListEventNotes returns notes in the order of their events.

@@ -109,7 +109,11 @@ func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, 
 	if s.singleton() {
 		err = c.Get(ctx, s.info.Path(), nil, &docs[0])
 	} else {
-		err = c.Get(ctx, s.info.Path(), nil, &docs)
+		query := url.Values{}
+		if kinds.ListsStatus(s.kind) {
+			query.Set("definitions", "true")
+		}
+		err = c.Get(ctx, s.info.Path(), query, &docs)
 	}
 	if s.info.Since > 0 && futago.CodeOf(err) == futago.CodeNotFound { // the manager is older than the kind
 		return nil, nil
@@ -128,11 +132,6 @@ func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, 
 		temporary := s.kind == alert.Silences && (head.Temporary || alertSilence.MatchString(head.Name)) || s.kind == kinds.Triggers && head.Temporary
 		if head.BuiltIn || temporary {
 			continue
-		}
-		if s.kind == kinds.JobUnits || s.kind == kinds.Triggers || s.kind == kinds.Groups || s.kind == kinds.Calendars { // their lists show status
-			if err := c.Get(ctx, s.pathOf(cmp.Or(head.ID, head.Name)), nil, &doc); err != nil {
-				return nil, err
-			}
 		}
 		if s.kind == kinds.Triggers {
 			doc = withoutPause(doc)

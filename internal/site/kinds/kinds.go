@@ -84,3 +84,8 @@ func Of[T any]() *resource.Declaration[T] {
 	}
 	panic("the type is not in kinds.All")
 }
+
+// ListsStatus reports whether the API lists a kind's statuses, unless it is asked for definitions.
+func ListsStatus(k resource.Kind) bool {
+	return k == JobUnits || k == Triggers || k == Groups || k == Calendars
+}

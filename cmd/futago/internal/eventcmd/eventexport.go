@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/internal/alert/eventnote"
-	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/event/trapview"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/warning"
@@ -31,9 +30,9 @@ func (c *EventsCmd) export(e *cli.Env, q futago.EventQuery) error {
 	}
 	q.Ascending, q.Limit = true, futago.MaxPage
 	for ctx := e.Ctx; ; ctx = warning.Ignore(e.Ctx) { // each page has the same warnings
-		page, err := cl.Events(ctx, q)
+		page, notes, err := readPage(ctx, cl, q, c.CSV || e.Global.Output != "json")
 		if err == nil {
-			err = c.writePage(e, cl, page.Events, q.After == 0)
+			err = c.writePage(e, page.Events, notes, q.After == 0)
 		}
 		if err != nil && q.After > 0 {
 			return fmt.Errorf("the output is incomplete, and ends with event %d: %w", q.After, err)
@@ -45,7 +44,7 @@ func (c *EventsCmd) export(e *cli.Env, q futago.EventQuery) error {
 	}
 }
 
-func (c *EventsCmd) writePage(e *cli.Env, cl *client.Client, events []futago.Event, isFirst bool) error {
+func (c *EventsCmd) writePage(e *cli.Env, events []futago.Event, notes map[uint64]eventnote.View, isFirst bool) error {
 	if !c.CSV && e.Global.Output == "json" {
 		for i := range events {
 			if err := cli.PrintRecord(e, events[i]); err != nil {
@@ -53,14 +52,6 @@ func (c *EventsCmd) writePage(e *cli.Env, cl *client.Client, events []futago.Eve
 			}
 		}
 		return nil
-	}
-	noted := events
-	if c.CSV { // it has no confirmations
-		noted = slices.DeleteFunc(slices.Clone(events), func(ev futago.Event) bool { return ev.Trap.SNMP == nil })
-	}
-	notes, err := fetchNotes(e, cl, eventIDs(noted)...)
-	if err != nil {
-		return err
 	}
 	if c.CSV {
 		return writeEventsCSV(e, events, notes, isFirst)
@@ -70,7 +61,8 @@ func (c *EventsCmd) writePage(e *cli.Env, cl *client.Client, events []futago.Eve
 		eventHeader(t)
 	}
 	for i := range events {
-		applyNote(&events[i].Trap, notes[events[i].ID])
+		n := notes[events[i].ID]
+		applyNote(&events[i].Trap, n.Named, n.ConfirmedBy != "")
 		eventRow(t, events[i])
 	}
 	return t.Flush()

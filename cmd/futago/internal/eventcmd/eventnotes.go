@@ -2,6 +2,7 @@ package eventcmd
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -64,45 +65,43 @@ func eventIDs(events []futago.Event) (ids []uint64) {
 	return ids
 }
 
-// fetchNotes returns none from a manager that is too old to have them.
-func fetchNotes(e *cli.Env, cl *client.Client, ids ...uint64) (map[uint64]eventnote.View, error) {
-	notes := map[uint64]eventnote.View{}
-	for chunk := range slices.Chunk(ids, eventnote.MaxEvents) {
-		q := url.Values{}
-		for _, id := range chunk {
-			q.Add("id", fmt.Sprint(id))
-		}
-		var views []eventnote.View
-		if err := cl.Get(e.Ctx, eventNotesPath, q, &views); err != nil && futago.CodeOf(err) != futago.CodeNotFound {
-			return nil, err
-		}
-		for _, v := range views {
-			notes[v.Event] = v
-		}
+// readPage returns a page of events, and their notes by ID if they are wanted.
+func readPage(ctx context.Context, cl *client.Client, q futago.EventQuery, withNotes bool) (futago.EventPage, map[uint64]eventnote.View, error) {
+	query := client.QueryValues(q)
+	if withNotes {
+		query.Set("notes", "true")
 	}
-	return notes, nil
+	var p eventnote.EventPage
+	err := cl.Get(ctx, client.EventsPath, query, &p)
+	notes := map[uint64]eventnote.View{}
+	for _, n := range p.Notes {
+		notes[n.Event] = n
+	}
+	return p.EventPage, notes, err
 }
 
 // page reads one page, applies the flags to it, and prepares its messages for the table.
 func (c *EventsCmd) page(e *cli.Env, cl *client.Client, q futago.EventQuery) (futago.EventPage, error) {
-	p, err := cl.Events(e.Ctx, q)
+	isTable := e.Global.Output != "json"
+	p, notes, err := readPage(e.Ctx, cl, q, isTable)
 	if err == nil && c.given() {
 		err = c.send(e, cl, eventIDs(p.Events))
 	}
-	if err != nil || e.Global.Output == "json" {
+	if err != nil || !isTable {
 		return p, err
 	}
-	notes, err := fetchNotes(e, cl, eventIDs(p.Events)...)
 	for i := range p.Events {
-		applyNote(&p.Events[i].Trap, notes[p.Events[i].ID])
+		n := notes[p.Events[i].ID]
+		isConfirmed := c.Confirm || n.ConfirmedBy != "" && !c.Unconfirm
+		applyNote(&p.Events[i].Trap, n.Named, isConfirmed)
 	}
-	return p, err
+	return p, nil
 }
 
 // applyNote prepares a trap's message for the table.
-func applyNote(t *futago.Trap, n eventnote.View) {
-	t.Message = cmp.Or(n.Named, t.Message)
-	if n.ConfirmedBy != "" {
+func applyNote(t *futago.Trap, named string, isConfirmed bool) {
+	t.Message = cmp.Or(named, t.Message)
+	if isConfirmed {
 		stamp := &futago.SyslogFields{Timestamp: trapview.SenderTime(t)}
 		*t = futago.Trap{Kind: t.Kind, Source: t.Source, Severity: t.Severity, Host: t.Host, Custom: t.Custom, Syslog: stamp, Message: "[confirmed] " + trapview.Marked(t)}
 	}
@@ -118,9 +117,19 @@ func (c *EventCmd) fetch(e *cli.Env, cl *client.Client, out *notedEvent) error {
 	if err := cl.Get(e.Ctx, fmt.Sprintf("%s/%d", client.EventsPath, c.ID), nil, &out.Event); err != nil {
 		return err
 	}
-	notes, err := fetchNotes(e, cl, c.ID)
-	out.Note = notes[c.ID]
+	var err error
+	out.Note, err = fetchNote(e, cl, c.ID)
 	return err
+}
+
+// fetchNote returns the view of one event. It is empty if the event has expired.
+func fetchNote(e *cli.Env, cl *client.Client, id uint64) (eventnote.View, error) {
+	var views []eventnote.View
+	err := cl.Get(e.Ctx, eventNotesPath, url.Values{"id": {fmt.Sprint(id)}}, &views)
+	if err != nil || len(views) == 0 {
+		return eventnote.View{}, err
+	}
+	return views[0], nil
 }
 
 func noteRows(t *aligned.Writer, n eventnote.View) {

@@ -11,8 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"golang.org/x/time/rate"
-
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/metric/timeseries"
@@ -209,21 +207,25 @@ func TestSimStoreThatLimitsTheRateOfSamples(t *testing.T) {
 	const rounds, perSecond, burst = 48, 120, 600
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops, store := s.RouteAll(), &prometheus{series: map[string][]timeseries.Point{}}
-		limiter, start := rate.NewLimiter(perSecond, burst), time.Now()
+		start := time.Now()
+		tokens, filledAt := float64(burst), start
 		s.Serve("store.test", func(w http.ResponseWriter, r *http.Request) {
 			body, _ := io.ReadAll(r.Body) // a part does not decode
 			request, _ := timeseries.DecodeWrite(body)
-			count := 0
+			count := 0.0
 			_ = request.Series.Each(func(*exposition.Sample) error {
 				count++
 				return nil
 			})
+			tokens, filledAt = min(burst, tokens+perSecond*time.Since(filledAt).Seconds()), time.Now()
 			if at := time.Since(start); at > 20*time.Second && at < 50*time.Second {
 				w.WriteHeader(http.StatusBadGateway)
-			} else if !limiter.AllowN(time.Now(), count) {
+			} else if count > tokens {
 				w.WriteHeader(http.StatusTooManyRequests)
 			} else if err := store.take(request.Series); err != nil {
 				http.Error(w, err.Error(), http.StatusBadRequest)
+			} else {
+				tokens -= count
 			}
 		})
 		s.Set(destination.Destinations, `{"name":"store","remote_write":{"url":"http://store.test/"}}`)
