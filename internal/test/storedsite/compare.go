@@ -44,6 +44,17 @@ var ofARestore = []string{
 	`work\[\]\.(state|jobs\[\]\.(state|blocker|nodes\[\]\.state))`,
 }
 
+// followsTemplate reports whether a number has changed as the upgrade of shipped templates changes it.
+func followsTemplate(at string, before, after float64) bool {
+	switch at {
+	case "monitors[].from.version":
+		return after > before
+	case "monitors[].thresholds.certificate_days.warning":
+		return before == 14 && after == 21
+	}
+	return false
+}
+
 // What may change when a site is started, and when its backup is restored.
 var (
 	Started  = anyOf(ofThePresent)
@@ -83,7 +94,9 @@ func (c Changes) missing(at string, then, now any) (lacks []error) {
 			}
 		}
 	default:
-		if then != now {
+		before, _ := then.(float64)
+		after, _ := now.(float64)
+		if then != now && !followsTemplate(at, before, after) {
 			lacks = append(lacks, fmt.Errorf("%s was %.200v, and is %.200v", at, then, now))
 		}
 	}
