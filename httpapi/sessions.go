@@ -25,7 +25,7 @@ type NewSession struct {
 	Variables map[string]string `json:"variables,omitempty" doc:"Values of the unit's input variables and of trigger.NAME, by name."`
 
 	At time.Time           `json:"at,omitzero" doc:"Start once at this time, instead of now. The reply then has a trigger, and no ID."`
-	On []futago.FacilityID `json:"on,omitempty" maxItems:"1000" doc:"Jobs on scopes run only on these nodes. That finishes no work of the whole unit."`
+	On []futago.FacilityID `json:"on,omitempty" minItems:"1" maxItems:"1000" doc:"Jobs on scopes run only on these nodes. That finishes no work of the whole unit."`
 }
 
 // StartedSession answers a [NewSession].

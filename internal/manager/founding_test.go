@@ -82,9 +82,9 @@ func TestFounding_FirstExportIsComplete(t *testing.T) {
 	if changes := s.pruning(dir); len(changes) > 0 {
 		t.Errorf("files that do not mention the policy would change %s", changes)
 	}
-	s.must(os.WriteFile(policy, nil, 0o600))
+	s.must(os.WriteFile(policy, []byte("[]\n"), 0o600))
 	if changes := s.pruning(dir); len(changes) != 1 {
-		t.Errorf("an empty file must remove the policy, and would change %s", changes)
+		t.Errorf("an empty list must remove the policy, and would change %s", changes)
 	}
 }
 

@@ -63,6 +63,8 @@ func TestDeclaredKind(t *testing.T) {
 	}
 	s.rest(at, 412, "DELETE", "/calendars/x", "", "If-Match", h.Get("ETag"))
 	_, h = s.rest(at, 200, "GET", "/calendars/x", "")
+	s.rest(at, 422, "DELETE", "/calendars/x", "", "If-Match", h.Get("ETag"), "Idempotency-Key", key)
+	key = newKey()
 	for range 2 {
 		s.rest(at, 204, "DELETE", "/calendars/x", "", "If-Match", h.Get("ETag"), "Idempotency-Key", key)
 	}

@@ -328,7 +328,7 @@ func TestBindingApproval(t *testing.T) {
 	operator.do(204, "POST", operator.start("u")+"/operate", `{"verb":"stop"}`)
 	approver.do(204, "POST", operate, `{"verb":"approve","job":"gate"}`)
 	operator.do(204, "POST", operate, `{"verb":"stop","job":"next"}`)
-	admin.do(204, "DELETE", "jobs/u", "")
+	admin.do(204, "DELETE", "jobs/u?force=true", "")
 }
 
 // sendAs sends a syslog message that names a host.

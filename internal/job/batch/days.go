@@ -18,7 +18,7 @@ type BusinessDays struct {
 	Trigger string `json:"trigger,omitempty" maxLength:"64" doc:"The schedule that supplies due times and variables, if the unit has several."`
 
 	At time.Time           `json:"at,omitzero" doc:"Start once at this time, instead of now. The reply names the trigger that has the planned run."`
-	On []futago.FacilityID `json:"on,omitempty" maxItems:"1000" doc:"Jobs on scopes run only on these nodes. That finishes no work of the whole unit."`
+	On []futago.FacilityID `json:"on,omitempty" minItems:"1" maxItems:"1000" doc:"Jobs on scopes run only on these nodes. That finishes no work of the whole unit."`
 
 	Skip []futago.JobID `json:"skip,omitempty" maxItems:"1000" doc:"Jobs to skip in these sessions."`
 

@@ -16,14 +16,14 @@ const (
 
 // PauseRequest pauses triggers.
 type PauseRequest struct {
-	Units   []futago.JobID `json:"units,omitempty" maxItems:"1000" doc:"The units whose triggers pause. The default is all, also those that are added later."`
+	Units   []futago.JobID `json:"units,omitempty" minItems:"1" maxItems:"1000" doc:"The units whose triggers pause. The default is all, also those that are added later."`
 	Until   time.Time      `json:"until" doc:"When they resume by themselves, within 400 days."`
 	Comment string         `json:"comment,omitempty" maxLength:"200"`
 }
 
 // ResumeRequest ends pauses.
 type ResumeRequest struct {
-	Units []futago.JobID `json:"units,omitempty" maxItems:"1000" doc:"The units whose pauses end. The default is every pause."`
+	Units []futago.JobID `json:"units,omitempty" minItems:"1" maxItems:"1000" doc:"The units whose pauses end. The default is every pause."`
 }
 
 // Pause is a period in which the triggers of one unit, or of all, start nothing.
@@ -68,4 +68,12 @@ func (all Pauses) At(times ...time.Time) (longest *Pause) {
 		}
 	}
 	return longest
+}
+
+// OfTrigger returns the pauses that hold a trigger. A temporary one is a start by hand, which none holds.
+func (all Pauses) OfTrigger(t *futago.Trigger) Pauses {
+	if t.Temporary {
+		return nil
+	}
+	return all.Of(t.Start.Unit)
 }

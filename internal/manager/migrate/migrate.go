@@ -119,9 +119,24 @@ func (m Runner) runUpTo(ctx context.Context, r *task.Replica, version clusterver
 // passing are the errors that say nothing about a step.
 var passing = []futago.Code{futago.CodeConflict, futago.CodeUnavailable, futago.CodeUnknown}
 
-func (m Runner) attempt(ctx context.Context, r *task.Replica, step task.Migration) (err error) {
+// attempt runs a step unless it is done. A conflict over its mark does not repeat the step.
+func (m Runner) attempt(ctx context.Context, r *task.Replica, step task.Migration) error {
+	log := m.Env.RecordLog(r)
+	done, err := record.Migrated(ctx, log, step.Name)
+	if err != nil || done {
+		return err
+	}
+	err = m.persist(ctx, func() error { return step.Run(ctx, task.Migrating{Env: m.Env, Replica: r, Keys: m.Keys}) })
+	if err != nil {
+		return err
+	}
+	return m.persist(ctx, func() error { return markDone(ctx, log, step.Name) })
+}
+
+// persist repeats f after a passing error.
+func (m Runner) persist(ctx context.Context, f func() error) (err error) {
 	for range attempts {
-		err = m.Env.Guard.Recover("migration", func() error { return m.run(ctx, r, step) })
+		err = m.Env.Guard.Recover("migration", f)
 		if !slices.Contains(passing, futago.CodeOf(err)) {
 			break
 		}
@@ -130,20 +145,12 @@ func (m Runner) attempt(ctx context.Context, r *task.Replica, step task.Migratio
 	return err
 }
 
-func (m Runner) run(ctx context.Context, r *task.Replica, step task.Migration) error {
-	log := m.Env.RecordLog(r)
-	done, err := record.Migrated(ctx, log, step.Name)
-	if err != nil || done {
-		return err
-	}
-	if err := step.Run(ctx, task.Migrating{Env: m.Env, Replica: r, Keys: m.Keys}); err != nil {
-		return err
-	}
+func markDone(ctx context.Context, log record.Log, step string) error {
 	b, err := record.Begin(ctx, log, sequence)
 	if err != nil {
 		return err
 	}
-	if err := record.Migrations.Put(&b, step.Name, true); err != nil {
+	if err := record.Migrations.Put(&b, step, true); err != nil {
 		return err
 	}
 	return log.Write(ctx, b)

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/alecthomas/kong"
+
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/client"
@@ -200,8 +202,22 @@ func (*jobsRunCmd) Help() string {
 		"\n\nExit codes with --wait or --follow: 0 if the session ended as normal, otherwise 1."
 }
 
+// checkLimits refuses an empty --on or --at, as from an unset variable. It would mean everywhere, or now.
+func (c *jobsRunCmd) checkLimits(k *kong.Context) error {
+	isEmpty := map[string]bool{"on": len(c.On) == 0, "at": c.At == ""}
+	for _, given := range k.Path {
+		if given.Flag != nil && isEmpty[given.Flag.Name] {
+			return futago.Errorf(futago.CodeInvalid, "--%s: is empty", given.Flag.Name)
+		}
+	}
+	return nil
+}
+
 // Run starts the session and prints its id.
-func (c *jobsRunCmd) Run(e *cli.Env) error {
+func (c *jobsRunCmd) Run(e *cli.Env, k *kong.Context) error {
+	if err := c.checkLimits(k); err != nil {
+		return err
+	}
 	cl, err := e.Client()
 	if err != nil {
 		return err

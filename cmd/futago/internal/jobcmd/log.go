@@ -47,6 +47,9 @@ func (c *sessionLogCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
+	if err := addNested(e.Ctx, cl, top); err != nil {
+		return err
+	}
 	said, asked := false, 0
 	runs := c.runs(top)
 	if runs == nil && c.Node != "" {
@@ -163,6 +166,19 @@ func standing(j *futago.SessionTree) string {
 	return fmt.Sprintf("%s: %s", j.Job, text)
 }
 
+// fetch returns the job that was asked for as it is now, with its nested sessions.
+func (c *sessionLogCmd) fetch(a *runcmd.Audience, id string) (*futago.SessionTree, error) {
+	s, err := a.Client.Session(a.Ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	top, err := c.pick(&s)
+	if err != nil {
+		return nil, err
+	}
+	return top, addNested(a.Ctx, a.Client, top)
+}
+
 // follow shows the output of what runs, and of what begins, until the job has ended.
 func (c *sessionLogCmd) follow(a *runcmd.Audience, id string) error {
 	told := map[string]bool{}
@@ -173,7 +189,7 @@ func (c *sessionLogCmd) follow(a *runcmd.Audience, id string) error {
 		}
 	}
 	for pause := runcmd.RunPause; ; pause = min(pause*5/4, runcmd.RunPauseMax) {
-		s, err := a.Client.Session(a.Ctx, id)
+		top, err := c.fetch(a, id)
 		switch {
 		case a.Ctx.Err() != nil:
 			return a.Ctx.Err()
@@ -181,10 +197,6 @@ func (c *sessionLogCmd) follow(a *runcmd.Audience, id string) error {
 		case err != nil:
 			return err
 		default:
-			top, err := c.pick(&s)
-			if err != nil {
-				return err
-			}
 			if quiet := a.Attend(c.runs(top), func(r futago.SessionRun) string { return c.prefix(top, r) }); quiet && top.State == futago.JobEnded {
 				a.Paper.Note("%s", standing(top))
 				return nil

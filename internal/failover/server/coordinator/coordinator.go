@@ -115,8 +115,12 @@ func (c *Coordinator) follow(ctx context.Context, replica *task.Replica) error {
 	var last stamp
 	for ctx.Err() == nil {
 		changed := replica.Machine.GroupsChanged() // before reading, so that no change is missed
+		before := last
 		if err := c.load(ctx, replica, &last, &fencers); err != nil {
 			return err
+		}
+		if last != before { // an order may follow the end of a maintenance at once
+			c.expireHosts()
 		}
 		if err := c.observeManagers(ctx, replica); err != nil {
 			return err

@@ -50,6 +50,13 @@ func (c *Coordinator) reachableHosts(now time.Time) map[futago.MemberID]bool {
 	return all
 }
 
+// expireHosts has the managers' hosts read again before the next plan.
+func (c *Coordinator) expireHosts() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.managers.conditions.at = time.Time{}
+}
+
 // readHosts gives the planner the maintenance and self-checks of the managers' hosts. Each report is an occasion for it.
 func (c *Coordinator) readHosts(ctx context.Context, replica *task.Replica, last *hostConditions) error {
 	c.mu.Lock()

@@ -103,6 +103,41 @@ func TestSimStartLater(t *testing.T) {
 	})
 }
 
+func TestSimStartLaterIsNeverDropped(t *testing.T) {
+	later := func(s *tasktest.Sim, after time.Duration, on futago.FacilityID) {
+		req := batch.BusinessDays{JobStart: futago.JobStart{Unit: "patch"}, At: time.Now().Add(after), On: []futago.FacilityID{on}}
+		_, err := s.Services().Jobs.StartDays(s.Context(), tasktest.Actor(), req)
+		s.Must(err)
+	}
+	for name, c := range map[string]struct {
+		then             func(*tasktest.Sim)
+		sessions, alerts int
+	}{
+		"beside another later start": {func(s *tasktest.Sim) { later(s, time.Minute, "web1") }, 2, 0},
+		"before the unit's schedule": {func(s *tasktest.Sim) {
+			schedule := &futago.Schedule{At: time.Now().Add(3 * time.Minute).Truncate(time.Second)}
+			s.Must(s.Propose(&command.PutTrigger{Trigger: futago.Trigger{Name: "all", Start: futago.JobStart{Unit: "patch"}, Schedule: schedule}}))
+		}, 2, 0},
+		"in a pause": {func(s *tasktest.Sim) {
+			s.Must(s.Services().Jobs.PauseTriggers(s.Context(), tasktest.Actor(), batch.PauseRequest{Until: time.Now().Add(time.Hour)}))
+		}, 1, 0},
+		"after its node has left the scopes": {func(s *tasktest.Sim) { setUnit(s, "{id: patch, jobs: [{id: note, on: db1, command: 'true'}]}") }, 0, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				setUpScopes(s)
+				later(s, 2*time.Minute, "web2")
+				c.then(s)
+				time.Sleep(4 * time.Minute)
+				sessions, alerts := sessionsOfUnit(s, "patch"), openAlerts(s, "job-not-started")
+				if len(sessions) != c.sessions || len(alerts) != c.alerts {
+					s.Errorf("got the sessions %+v and the alerts %+v", sessions, alerts)
+				}
+			})
+		})
+	}
+}
+
 func TestSimPausedTriggers(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		for _, unit := range []futago.JobID{"paused", "free"} {

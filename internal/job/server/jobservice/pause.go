@@ -140,9 +140,9 @@ func namesOf(units []futago.JobID) string {
 	return work.Names(units)
 }
 
-// pauseText says until when a unit's triggers are paused at a time, or returns "".
-func pauseText(pauses batch.Pauses, unit futago.JobID, at time.Time) string {
-	p := pauses.Of(unit).At(at)
+// pauseText says until when a trigger is paused at a time, or returns "".
+func pauseText(pauses batch.Pauses, t *futago.Trigger, at time.Time) string {
+	p := pauses.OfTrigger(t).At(at)
 	if p == nil {
 		return ""
 	}

@@ -152,10 +152,10 @@ func (s Service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 		}
 		st.Problem = cmp.Or(st.Problem, w.ended(t, cmp.Or(st.Next, s.Env.Now())))
 		st.Warnings = append(w.warnings(st, s.Env.Now()), st.Warnings...)
-		pause := pauses.Of(t.Start.Unit).At(s.Env.Now())
+		pause := pauses.OfTrigger(&t).At(s.Env.Now())
 		if pause != nil {
 			st.PausedUntil = pause.Until
-			st.Warnings = append(st.Warnings, pauseText(pauses, t.Start.Unit, s.Env.Now().UTC()))
+			st.Warnings = append(st.Warnings, pauseText(pauses, &t, s.Env.Now().UTC()))
 		}
 		if t.File != nil {
 			unchecked := old.Warning(w.nodes.Nodes(t.File.On)...)
@@ -300,7 +300,7 @@ func (s Service) PlanTriggers(ctx context.Context, from, until time.Time, limit 
 			if problem != nil {
 				start.Problem = problem.Error()
 			} else {
-				start.Problem = cmp.Or(start.Problem, pauseText(pauses, t.Start.Unit, start.At), w.unfitChange(t.Start, state, at), w.skipped(t.Start, at), w.ended(t, at))
+				start.Problem = cmp.Or(start.Problem, pauseText(pauses, &t, start.At), w.unfitChange(t.Start, state, at), w.skipped(t.Start, at), w.ended(t, at))
 			}
 			p.Starts = append(p.Starts, start)
 		}

@@ -27,20 +27,39 @@ func Narrowing(replica *task.Replica, u *futago.JobUnit, req batch.BusinessDays)
 	if len(nodes) > batch.MaxNarrowed {
 		return nil, futago.Errorf(futago.CodeInvalid, "on: a start can name at most %d nodes", batch.MaxNarrowed)
 	}
+	if missed := unreached(x, batch.Find(&u.Job, req.Job), nodes); len(missed) > 0 {
+		return nil, workfact.NotInScopes.Error(futago.CodeInvalid, missed[0], u.ID)
+	}
+	return nodes, nil
+}
+
+// unreached returns those of some nodes that are in no scope of a job or net.
+func unreached(x *node.Index, top *futago.Job, nodes []futago.FacilityID) []futago.FacilityID {
+	if len(nodes) == 0 {
+		return nil
+	}
 	reached, isOpen := map[futago.FacilityID]bool{}, false
-	batch.First(batch.Find(&u.Job, req.Job), func(j *futago.Job) bool {
+	batch.First(top, func(j *futago.Job) bool {
 		isOpen = isOpen || j.Start != nil || strings.Contains(j.On, "{{") // its nodes are not known yet
-		for i, members := 0, scopeOf(x, j); i < len(members) && nodes != nil; i++ {
-			reached[members[i]] = true
+		for _, id := range scopeOf(x, j) {
+			reached[id] = true
 		}
 		return false
 	})
-	for _, id := range nodes {
-		if !reached[id] && !isOpen {
-			return nil, workfact.NotInScopes.Error(futago.CodeInvalid, id, u.ID)
-		}
+	return slices.DeleteFunc(slices.Clone(nodes), func(id futago.FacilityID) bool { return reached[id] || isOpen })
+}
+
+// checkNarrowed refuses a session whose nodes have left its scopes. An operator may continue with those that remain.
+func checkNarrowed(x *node.Index, js *futago.JobSession) error {
+	if js.Trigger.Run != "" { // a nested unit may be for other scopes
+		return nil
 	}
-	return nodes, nil
+	missed := unreached(x, batch.Find(&js.Unit.Job, js.Job), js.Trigger.Nodes)
+	mayContinue := js.Trigger.Kind == "manual" && len(missed) < len(js.Trigger.Nodes)
+	if len(missed) == 0 || mayContinue {
+		return nil
+	}
+	return workfact.NotInScopes.Error(futago.CodeInvalid, missed[0], js.Unit.ID)
 }
 
 // scopeOf returns the nodes of a job that runs on a scope, and otherwise nil.
@@ -56,6 +75,9 @@ func scopeOf(x *node.Index, j *futago.Job) []futago.FacilityID {
 func skipOtherScopes(x *node.Index, js *futago.JobSession) error {
 	if len(js.Trigger.Nodes) == 0 {
 		return nil
+	}
+	if err := checkNarrowed(x, js); err != nil {
+		return err
 	}
 	var others []futago.JobID
 	batch.First(batch.Find(&js.Unit.Job, js.Job), func(j *futago.Job) bool {

@@ -2,6 +2,7 @@ package triggerrunner
 
 import (
 	"context"
+	"slices"
 
 	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/futago"
@@ -14,6 +15,9 @@ import (
 
 // leavesOut reports whether a due time needs no session. If its day has had one, the step gets a report.
 func (r *Runner) leavesOut(ctx context.Context, a *activeTrigger, js *futago.JobSession, step *trigger.Step) (bool, error) {
+	if a.Temporary { // no later run would replace it
+		return false, nil
+	}
 	earlier, err := r.dayHadItsRun(ctx, a, js)
 	if err != nil {
 		return false, err
@@ -38,11 +42,19 @@ func (r *Runner) skipsTurn(ctx context.Context, a *activeTrigger, js *futago.Job
 	}
 	sessions := engine.New(nil)
 	for _, h := range open {
+		if !hasNodesOf(h.Trigger, js.Trigger) {
+			continue
+		}
 		if err := r.loadWithChildren(ctx, sessions, h.ID); err != nil {
 			return false, err
 		}
 	}
 	return sessions.Twin(r.clock(), *js) != "", nil
+}
+
+// hasNodesOf reports whether a session reaches every node that another does.
+func hasNodesOf(cause, other futago.JobTrigger) bool {
+	return len(cause.Nodes) == 0 || slices.Equal(cause.Nodes, other.Nodes)
 }
 
 func (r *Runner) loadWithChildren(ctx context.Context, into *engine.Engine, id string) error {

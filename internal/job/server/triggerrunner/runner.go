@@ -323,7 +323,7 @@ func (r *Runner) pausesOf(ctx context.Context, a *activeTrigger) (batch.Pauses, 
 		return nil, nil
 	}
 	all, err := r.pauses.Get(ctx, r.replica)
-	return batch.Pauses(all).Of(a.Start.Unit), err
+	return batch.Pauses(all).OfTrigger(&a.Trigger.Trigger), err
 }
 
 // commit proposes a state transition and the session it starts. e is nil, or the entry with its

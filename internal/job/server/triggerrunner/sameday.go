@@ -22,7 +22,7 @@ func (r *Runner) dayHadItsRun(ctx context.Context, a *activeTrigger, js *futago.
 		return "", err
 	}
 	heads = slices.DeleteFunc(heads, func(h futago.SessionHead) bool {
-		return h.Trigger.Due.IsZero() || h.Trigger.Run != "" || r.stillPlans(h.Trigger)
+		return h.Trigger.Due.IsZero() || h.Trigger.Run != "" || !hasNodesOf(h.Trigger, js.Trigger) || r.stillPlans(h.Trigger)
 	})
 	hasOtherTime := func(h futago.SessionHead) bool { return !h.Trigger.Due.Equal(heads[0].Trigger.Due) }
 	if slices.ContainsFunc(heads, hasOtherTime) { // the former schedule was not daily
