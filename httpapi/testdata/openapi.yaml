@@ -1819,6 +1819,7 @@ components:
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           maxItems: 1000
+          minItems: 1
           type:
             - array
             - "null"
@@ -1870,6 +1871,7 @@ components:
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
           maxItems: 1000
+          minItems: 1
           type:
             - array
             - "null"
@@ -1929,6 +1931,7 @@ components:
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
           maxItems: 1000
+          minItems: 1
           type:
             - array
             - "null"
@@ -3720,30 +3723,6 @@ components:
         - receipts
         - trap
       type: object
-    EventPage:
-      properties:
-        complete:
-          type: boolean
-        events:
-          items:
-            $ref: "#/components/schemas/Event"
-          type:
-            - array
-            - "null"
-        next:
-          format: int64
-          minimum: 0
-          type: integer
-        reading:
-          items:
-            $ref: "#/components/schemas/Fact"
-          type:
-            - array
-            - "null"
-      required:
-        - events
-        - complete
-      type: object
     EventnoteEntry:
       properties:
         action:
@@ -3766,6 +3745,37 @@ components:
         - by
         - action
         - request
+      type: object
+    EventnoteEventPage:
+      properties:
+        complete:
+          type: boolean
+        events:
+          items:
+            $ref: "#/components/schemas/Event"
+          type:
+            - array
+            - "null"
+        next:
+          format: int64
+          minimum: 0
+          type: integer
+        notes:
+          description: "With notes=true: one for each event that has a note or MIB names."
+          items:
+            $ref: "#/components/schemas/EventnoteView"
+          type:
+            - array
+            - "null"
+        reading:
+          items:
+            $ref: "#/components/schemas/Fact"
+          type:
+            - array
+            - "null"
+      required:
+        - events
+        - complete
       type: object
     EventnoteOperation:
       additionalProperties: false
@@ -9487,6 +9497,7 @@ components:
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           maxItems: 1000
+          minItems: 1
           type:
             - array
             - "null"
@@ -16523,6 +16534,11 @@ paths:
       description: Each with whether it is in its operating hours, and when that changes. Requires the role viewer.
       operationId: list-calendars
       parameters:
+        - description: Give each object as its own GET does, instead of its status. Built-in objects are left out.
+          in: query
+          name: definitions
+          schema:
+            type: boolean
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
@@ -24043,6 +24059,13 @@ paths:
             maximum: 1000
             minimum: 1
             type: integer
+        - description: Add the confirmations, comments and MIB names of the page's events.
+          explode: false
+          in: query
+          name: notes
+          schema:
+            description: Add the confirmations, comments and MIB names of the page's events.
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -24071,7 +24094,7 @@ paths:
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/EventPage"
+                $ref: "#/components/schemas/EventnoteEventPage"
           description: OK
           headers:
             Link:
@@ -25215,6 +25238,11 @@ paths:
       description: "Each with its state, its status on each host, and its problems. The first one, managers, is built in: the managers' service with its floating addresses, which runs with the leader. Requires the role viewer."
       operationId: list-groups
       parameters:
+        - description: Give each object as its own GET does, instead of its status. Built-in objects are left out.
+          in: query
+          name: definitions
+          schema:
+            type: boolean
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
           in: header
           name: Futago-Forward
@@ -27330,6 +27358,11 @@ paths:
       description: Without their jobs. Requires the role viewer.
       operationId: list-jobs
       parameters:
+        - description: Give each object as its own GET does, instead of its status. Built-in objects are left out.
+          in: query
+          name: definitions
+          schema:
+            type: boolean
         - description: "Add the read-only field situation: the state, and the conditions silenced, paused, unmanaged, maintenance, waiting and failing."
           in: query
           name: situation
@@ -42825,6 +42858,11 @@ paths:
       description: Each with when it is due next, the last session that it started, and what prevents it from starting any. Requires the role viewer.
       operationId: list-triggers
       parameters:
+        - description: Give each object as its own GET does, instead of its status. Built-in objects are left out.
+          in: query
+          name: definitions
+          schema:
+            type: boolean
         - description: "Add the read-only field situation: the state, and the conditions silenced, paused, unmanaged, maintenance, waiting and failing."
           in: query
           name: situation
