@@ -48,7 +48,8 @@ var objects = map[string]string{
 	"rules":        `[{"name":"x-link","on":"x-LAB","calendar":"x-office","event":{"pattern":"down"}}, {"name":"x-noise","on":"x-old","event":{"pattern":"up"}}]`,
 	"guests":       `[{"name":"x-vm","hypervisor":"x-host","probes":[{"name":"memory","memory":{}}]}]`,
 	"triggers": `[{"name":"x-night","start":{"unit":"x-parent","job":"a"},"schedule":{"cron":"0 0 * * *","calendar":"x-office"}},
-		{"name":"x-event","start":{"unit":"x-other"},"only_on":["x-batch"],"event":{"from":["x-LAB","x-old"]}},
+		{"name":"x-narrow","start":{"unit":"x-other"},"only_on":["x-batch"],"schedule":{"cron":"0 1 * * *"}},
+		{"name":"x-event","start":{"unit":"x-other"},"event":{"from":["x-LAB","x-old"]}},
 		{"name":"x-file","start":{"unit":"x-other"},"file":{"on":"x-batch","path":"/in/*"}}]`,
 	"settings/registration": `[{"revision":0,"rules":[{"subnet":"192.0.2.0/24","scopes":["x-LAB"]}]}]`,
 }

@@ -121,7 +121,7 @@ func TestSimStartLaterIsNeverDropped(t *testing.T) {
 		"in a pause": {func(s *tasktest.Sim) {
 			s.Must(s.Services().Jobs.PauseTriggers(s.Context(), tasktest.Actor(), batch.PauseRequest{Until: time.Now().Add(time.Hour)}))
 		}, 1, 0},
-		"after its node has left the scopes": {func(s *tasktest.Sim) { setUnit(s, "{id: patch, jobs: [{id: note, on: db1, command: 'true'}]}") }, 0, 1},
+		"after its node has left the scopes": {func(s *tasktest.Sim) { setUnit(s, "{id: patch, jobs: [{id: note, on: db1, run: {command: 'true'}}]}") }, 0, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {

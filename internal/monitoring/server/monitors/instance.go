@@ -63,6 +63,8 @@ type instance struct {
 	stopped   bool
 	// explainers are those of the latest result's items, by key.
 	explainers map[string][]alert.Explainer
+	// outlived are the problems of its page's host during which the page last answered. They do not explain its failure.
+	outlived   []alert.Subject
 	eventPolls eventPolls
 	// unit is the one in which its agent has last found the service.
 	unit string

@@ -91,6 +91,7 @@ func (c *config) explainersOfPage(in *instance, now time.Time) (list []alert.Exp
 	}
 	if s.node != in.node {
 		list = c.explainersOfHost(s.node, in.policy.FailurePriority(), now)
+		list = slices.DeleteFunc(list, func(x alert.Explainer) bool { return slices.Contains(in.outlived, x.Subject) })
 	}
 	for _, other := range c.relations().webChecks[s] {
 		isOwnAndSite := (other.node == s.node) != (in.node == s.node)
@@ -112,6 +113,16 @@ func (c *config) explainersOfHost(node futago.FacilityID, own alert.Priority, no
 	return list
 }
 
+// problemsOfHost returns the checks that now say that a node is down. The caller holds mu.
+func (c *config) problemsOfHost(node futago.FacilityID) (list []alert.Subject) {
+	for _, check := range c.relations().hostChecks[node] {
+		if len(check.state.Open()) > 0 {
+			list = append(list, check.subject(""))
+		}
+	}
+	return list
+}
+
 // relate adds the explainers on other nodes to those of a result. The caller holds mu.
 func (e *Engine) relate(c *config, in *instance, r monitoring.Result) {
 	add := func(key string, list []alert.Explainer) {
@@ -123,8 +134,12 @@ func (e *Engine) relate(c *config, in *instance, r monitoring.Result) {
 		}
 		in.explainers[key] = append(in.explainers[key], list...)
 	}
-	if in.policy.HTTP != nil && r.FailedWhole() && !r[0].HasResponded(in.policy) {
+	switch {
+	case in.policy.HTTP == nil:
+	case r.FailedWhole() && !r[0].HasResponded(in.policy):
 		add("", c.explainersOfPage(in, e.env.Now()))
+	default:
+		in.outlived = c.problemsOfHost(c.hostOfSite(in))
 	}
 	for n := 0; in.policy.Kind.ListsPorts && n < len(r); n++ {
 		if r[n].Outcome == monitoring.Down {
