@@ -125,6 +125,9 @@ func (p *policy) awaitsCause(a *Alert, b blocking) bool {
 	if a.Hold == holdParentCheck && b.wait > 0 && !passed(p.now, b.undecided, maxUndecided) {
 		return true
 	}
+	if a.Source == FromMonitor && a.Condition == OnBattery && !a.NoData { // the UPS has answered, and each minute counts
+		return false
+	}
 	onlyEndLeft := !a.Open() && a.Hold == "" && len(a.Notified)+len(a.Closed) > 0
 	return b.wait > 0 && !onlyEndLeft && !passed(p.now, a.waitsSince().Add(b.wait), b.wait)
 }
@@ -170,6 +173,8 @@ func (p *policy) afterCause(a *Alert, b blocking) withholding {
 		reason = "its cause has ended; waiting for the next check"
 	case a.Stale && a.Open():
 		reason = "the node's parents have recovered; waiting for the next check"
+	case a.Open() && len(a.Ties) > 0 && !passed(p.now, a.HoldUntil.Add(tieRecovery), b.wait+tieRecovery):
+		reason = "its cause has ended; waiting for the next check"
 	case ended || b.wait > 0 && !passed(p.now, a.HoldUntil, b.wait):
 		reason = "the node's parents have just recovered"
 	default:

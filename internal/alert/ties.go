@@ -17,6 +17,8 @@ const (
 	maxTies = 16
 	// tieWindow is how far apart two tied alerts may begin. It allows for the confirmation of a poll.
 	tieWindow = 5 * time.Minute
+	// tieRecovery is how long an alert has for its own recovery after a tied one has ended: a poll after the device's cache has expired.
+	tieRecovery = 2 * CacheTime
 )
 
 // setTies gives an alert the ties of a signal, if that knows any.

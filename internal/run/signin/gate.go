@@ -328,3 +328,15 @@ func (g *Gate) Accounts() map[string]string {
 	}
 	return accounts
 }
+
+// The protocols whose accounts run commands. Every other one serves only monitors.
+const (
+	SSH   = "SSH"
+	WinRM = "WinRM"
+)
+
+// RunsCommands reports whether an account of [Gate.Accounts] has one of those protocols.
+func RunsCommands(account string) bool {
+	protocol, _, _ := strings.Cut(account, " ")
+	return protocol == SSH || protocol == WinRM
+}

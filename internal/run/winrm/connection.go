@@ -68,7 +68,7 @@ func (c *Client) connect(ctx context.Context) (*connection, error) {
 	if err != nil {
 		return nil, err
 	}
-	attempt, err := signin.Begin(ctx, signin.Login{Protocol: "WinRM", User: c.access.User, Password: c.access.Password.Reveal(), Host: c.address + " (" + c.access.Auth + ")"})
+	attempt, err := signin.Begin(ctx, signin.Login{Protocol: signin.WinRM, User: c.access.User, Password: c.access.Password.Reveal(), Host: c.address + " (" + c.access.Auth + ")"})
 	switch {
 	case err != nil:
 	case c.access.Auth == "basic": // the first request signs in

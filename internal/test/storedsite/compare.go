@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -45,7 +46,9 @@ var ofARestore = []string{
 }
 
 // followsTemplate reports whether a number has changed as the upgrade of shipped templates changes it.
-func followsTemplate(at string, before, after float64) bool {
+func followsTemplate(at, then, now string) bool {
+	before, _ := strconv.Atoi(then)
+	after, _ := strconv.Atoi(now)
 	switch at {
 	case "monitors[].from.version":
 		return after > before
@@ -94,9 +97,7 @@ func (c Changes) missing(at string, then, now any) (lacks []error) {
 			}
 		}
 	default:
-		before, _ := then.(float64)
-		after, _ := now.(float64)
-		if then != now && !followsTemplate(at, before, after) {
+		if then != now && !followsTemplate(at, fmt.Sprint(then), fmt.Sprint(now)) {
 			lacks = append(lacks, fmt.Errorf("%s was %.200v, and is %.200v", at, then, now))
 		}
 	}

@@ -213,6 +213,29 @@ func TestSimCableIsOneMessage(t *testing.T) {
 	})
 }
 
+func TestSimCableRecoversAtEachEndsOwnPace(t *testing.T) {
+	for _, first := range []string{"sw1", "sw2"} {
+		t.Run(first+" fails first", func(t *testing.T) {
+			runEstate(t, func(w *estate) {
+				far := func(down bool) { w.set(func(x *estateState) { x.down["sw2 Gi0/1"] = down }) }
+				far(true)
+				if first == "sw2" {
+					time.Sleep(150 * time.Second)
+				}
+				w.link(true, "Gi0/1")
+				w.expect(alert.Warning)
+				far(false)
+				for len(w.Alerts(alert.Query{Name: "*-sw2"})) > 0 {
+					time.Sleep(time.Second)
+				}
+				time.Sleep(10 * time.Second)
+				w.link(false, "Gi0/1")
+				w.expect(alert.OK)
+			})
+		})
+	}
+}
+
 func TestSimWebServerAndItsSiteAreOneMessage(t *testing.T) {
 	runEstate(t, func(w *estate) {
 		w.set(func(x *estateState) { x.nginxDown = true })
@@ -380,6 +403,10 @@ func TestSimDeepBatteryTest(t *testing.T) {
 		runEstate(t, func(w *estate) {
 			drain(w)
 			w.set(func(x *estateState) { x.source = "battery" })
+			time.Sleep(time.Minute)
+			if len(w.ops.Accepted()) == 0 {
+				w.Error("a minute after the mains has failed, nobody has been told")
+			}
 			w.expect(alert.Critical, alert.Critical)
 		})
 	})

@@ -21,7 +21,10 @@ func (w *watch) rejectedAccounts(gate *signin.Gate, watched time.Duration) {
 	}
 	used := map[string]bool{}
 	for account, problem := range gate.Accounts() {
-		s := alert.System(credentialsRejected, account, alert.Critical, nil)
+		s := alert.System(credentialsRejected, account, alert.Warning, nil)
+		if signin.RunsCommands(account) {
+			s.Priority = alert.Critical
+		}
 		used[s.Clipped().Key] = true
 		if problem == "" {
 			w.alerts.Recover(s.Subject, alertfact.AccountSignsIn.New())

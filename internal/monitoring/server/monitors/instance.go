@@ -66,6 +66,8 @@ type instance struct {
 	// outlived are the problems of its page's host during which the page last answered. They do not explain its failure.
 	outlived   []alert.Subject
 	eventPolls eventPolls
+	// testsBattery says that its latest result has shown a UPS that does so.
+	testsBattery bool
 	// unit is the one in which its agent has last found the service.
 	unit string
 	// isUpgraded says that an upgrade had added or changed its monitor when it started.

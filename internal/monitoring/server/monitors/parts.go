@@ -145,6 +145,16 @@ func (e *Engine) requestPolls(c *config, node futago.FacilityID, condition alert
 	}
 }
 
+// watchBattery has a UPS polled again soon while it tests its battery, and until an outage that follows is confirmed.
+// It is on battery already, so no trap says that the input power has failed too. The caller holds mu.
+func (in *instance) watchBattery(r monitoring.Result) {
+	isUnconfirmed := in.testsBattery && slices.ContainsFunc(r, monitoring.Item.RunsOnBattery)
+	in.testsBattery = slices.ContainsFunc(r, monitoring.Item.TestsBattery)
+	if (in.testsBattery || isUnconfirmed) && in.eventPolls.after.IsZero() {
+		in.eventPolls.after, in.eventPolls.gap = time.Now().Add(eventPollGap), awaitedPollGap
+	}
+}
+
 // pollForEvents starts a poll that events have asked for, if the limit allows it. The caller holds mu.
 func (e *Engine) pollForEvents(c *config, in *instance) {
 	p := &in.eventPolls

@@ -84,6 +84,7 @@ func (e *Engine) judge(in *instance, at time.Time, r monitoring.Result, checked 
 	wasUp := in.state.Answers(in.policy)
 	in.explainers = e.config.Load().explainersOf(in, e.env.Now(), r)
 	in.noteOutage(r)
+	in.watchBattery(r)
 	e.relate(e.config.Load(), in, r)
 	changes := in.state.Observe(e.policyFor(in, r), r)
 	ends = append(ends, in.expectedEvents(r)...)

@@ -44,7 +44,7 @@ func dialSSH(ctx context.Context, n *futago.Node) (client *ssh.Client, err error
 		return nil
 	}}
 	address := net.JoinHostPort(monitoring.Address(n), strconv.Itoa(int(cmp.Or(n.SSH.Port, 22))))
-	password := sshPassword{login: signin.Login{Protocol: protocolSSH, User: n.SSH.User, Password: n.SSH.Password.Reveal(), Host: address}}
+	password := sshPassword{login: signin.Login{Protocol: signin.SSH, User: n.SSH.User, Password: n.SSH.Password.Reveal(), Host: address}}
 	if config.Auth, err = sshAuth(n.SSH, func() (string, error) { return password.reveal(ctx) }); err != nil {
 		return nil, fmt.Errorf("ssh.private_key cannot be used: %w", err)
 	}
