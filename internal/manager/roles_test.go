@@ -53,7 +53,7 @@ func (r remote) await(path, text string) (reply string) {
 
 // builtInOnly matches the routes below admin that deliberately have no permission.
 // An addition writes two kinds, and a role that sees only some groups would take a host in maintenance for empty.
-var builtInOnly = regexp.MustCompile(`^/api/v1/(backup-schedules|certificates|channel-status|destinations|destination-status|sites|directories|discoveries|displays|endpoints|fence|fence-devices|guest-status|guests|job-additions|maintenance|milestones|oidc-providers|pairs|references|replays|retention-policies|roles|scans|series|tzdata-releases|whoami|winrm-operations)(/|$)`)
+var builtInOnly = regexp.MustCompile(`^/api/v1/(backup-schedules|certificates|channel-status|destinations|destination-status|sites|directories|discoveries|displays|endpoints|fence|fence-devices|guest-status|guests|job-additions|maintenance|milestones|oidc-providers|outcomes/maintenance|pairs|references|replays|retention-policies|roles|scans|series|tzdata-releases|whoami|winrm-operations)(/|$)`)
 
 // TestEveryRouteForCustomRoles takes the routes from the OpenAPI document, so it covers new ones.
 func TestEveryRouteForCustomRoles(t *testing.T) {
@@ -88,6 +88,10 @@ func TestEveryRouteForCustomRoles(t *testing.T) {
 				want := 403
 				if kind, level, _ := strings.Cut(has, ":"); ownAccount ||
 					has != "" && op.Role != "admin" && kind == needKind && (method == "get" || level != "read") && slices.Index(levels, level) >= slices.Index(levels, needLevel) {
+					want = 422
+				}
+				readsOneRun := method == "get" && strings.HasPrefix(route, "/api/v1/runs/{name}")
+				if readsOneRun && (has == "jobs:operate" || has == "jobs:write") { // those of its jobs
 					want = 422
 				}
 				if got := c.status(strings.ToUpper(method), path, ""); got != want {
