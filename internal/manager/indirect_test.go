@@ -36,9 +36,8 @@ func operation(action, id string) string { return `{"action":"` + action + `","i
 func checkIndirectAccess(t *testing.T, admin remote) {
 	_, start := admin.s.enrolMonitored(t, admin.at)
 	start()
-	for _, unit := range []string{"web-deploy", "payroll"} {
-		admin.do(200, "PUT", "jobs/"+unit, failingUnit(unit, "n1"))
-	}
+	admin.do(200, "PUT", "jobs/web-deploy", failingUnit("web-deploy", "n1"))
+	admin.do(200, "PUT", "jobs/payroll", strings.Replace(failingUnit("payroll", "n1"), "{", `{"every_run":true,`, 1))
 	own, foreign := admin.fail("web-deploy"), admin.fail("payroll")
 	const limits = `,"scopes":["n1"],"units":["web-*"]`
 	team := admin.withRole("web-team", `"permissions":{"events":"read","alerts":"operate","nodes":"read","runs":"operate","jobs":"write"}`+limits)
@@ -72,11 +71,12 @@ func checkIndirectAccess(t *testing.T, admin remote) {
 	for _, c := range []remote{desk, watcher} {
 		c.do(403, "POST", "work/web-deploy/operate", `{"verb":"waive"}`)
 	}
-	both.do(403, "POST", "alerts/operations", operation("resolve", own+","+foreign))
+	both.do(403, "POST", "work/payroll/operate", `{"verb":"waive"}`)
+	both.do(422, "POST", "alerts/operations", operation("resolve", foreign))
 	admin.await("work?unit=web-deploy", "failed")
-	admin.await("work?unit=payroll", "failed")
-	both.do(204, "POST", "alerts/operations", operation("resolve", own))
+	both.do(422, "POST", "alerts/operations", operation("resolve", own+","+foreign)) // which resolves the first
 	admin.await("work?unit=web-deploy", "[]")
+	admin.await("work?unit=payroll", "failed")
 	team.do(204, "POST", "alerts/operations", operation("resolve", admin.fail("web-deploy")))
 
 	// This work has failed on a node outside the limits. Then its unit has moved inside.

@@ -141,7 +141,7 @@ func TestMariaDB_Replica(t *testing.T) {
 	// A write that waits for a backup's lock has no transaction yet.
 	replica.Serve("locked", `sh -c "(echo 'FLUSH TABLES WITH READ LOCK; SELECT 0x6c6f636b6564;'; until [ -e unlock ]; do sleep 0.1; done) | `+client+`--unbuffered"`)
 	replica.Serve("began", `sh -c "echo began; `+client+`-e 'INSERT INTO d.t VALUES (1)'; sleep 1d"`)
-	await("transactions", "", `^ ok oldest_seconds=[1-9]\d* dump_seconds=0 waiting=1`)
+	await("transactions", "", `^ ok oldest_seconds=0 dump_seconds=0 wait_seconds=[1-9]\d* session \d+ is waiting for backup lock`)
 	replica.Run("touch unlock")
 
 	await("connections", "wrong", `(?s)^ warning .*rejects the account mon: Access denied.*is not tried again`)
