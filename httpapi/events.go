@@ -34,6 +34,12 @@ type EventFilter struct {
 	Text     string    `query:"text" maxLength:"1000" doc:"Words that must all occur, \"quoted phrases\", word* for a prefix, *word for a part of a word, -word to exclude, and OR between alternatives."`
 }
 
+// EventPage is a page of events with their notes.
+type EventPage struct {
+	futago.EventPage
+	Notes []eventnote.View `json:"notes,omitempty" doc:"With notes=true: one for each event that has a note or MIB names."`
+}
+
 // query turns the parameters into the domain's query.
 func (f EventFilter) query() (q futago.EventQuery, err error) {
 	q = futago.EventQuery{From: f.From, To: f.To, Host: f.Host, Text: f.Text}
@@ -81,7 +87,7 @@ func (a *API) eventOperations(api huma.API) {
 		OperationID: "list-events", Path: eventsPath, Tags: tags, Summary: "List and search events",
 		Description: "One page. When next is set, it is the cursor of the next page: before it, or after it when the order is asc. " +
 			"When complete is false the search timed out, and next continues from there.",
-	}, rest.Reads("events"), func(ctx context.Context, in *listInput) (*body[eventnote.EventPage], error) {
+	}, rest.Reads("events"), func(ctx context.Context, in *listInput) (*body[EventPage], error) {
 		q, err := in.query()
 		if err != nil {
 			return nil, err
@@ -101,7 +107,7 @@ func (a *API) eventOperations(api huma.API) {
 		if page.Events == nil {
 			page.Events = []futago.Event{}
 		}
-		out := &body[eventnote.EventPage]{eventnote.EventPage{EventPage: page}}
+		out := &body[EventPage]{EventPage{EventPage: page}}
 		if err == nil && in.Notes {
 			out.Body.Notes, err = a.services(ctx).Alerts.EventNotes(ctx, page.Events)
 			out.Body.Notes = slices.DeleteFunc(out.Body.Notes, eventnote.View.IsEmpty)

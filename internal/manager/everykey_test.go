@@ -300,7 +300,8 @@ func TestListsHaveLinksAndTakeOn(t *testing.T) {
 		}
 		path = strings.TrimSuffix(strings.TrimPrefix(header.Get("Link"), "<"), `>; rel="next"`)
 	}
-	if slices.Sort(nodes); fmt.Sprint(nodes) != "[n1 n3]" {
+	slices.Sort(nodes)
+	if fmt.Sprint(nodes) != "[n1 n3]" {
 		t.Errorf("the pages have the runs on %v", nodes)
 	}
 	for _, list := range []string{"nodes", "agents", "events", "alerts", "runs", "monitor-status"} {

@@ -44,7 +44,7 @@ var deliberateBreaks = []deliberateBreak{
 		"futago trigger plan: no longer accepts --on=VALUE",
 		"futago triggers plan: no longer accepts --on=VALUE",
 	}, "the spellings that the manual did not show"},
-	{rest, []string{"AppliedTemplate.outdated: removed", "Available.update: removed"}, "The API's replies lack `update` and `outdated`"},
+	{rest, []string{"TemplatesAppliedTemplate.outdated: removed", "TemplatesAvailable.update: removed"}, "The API's replies lack `update` and `outdated`"},
 	{cli, []string{"futago job continue: removed", "futago jobs continue: removed", "futago session resume: removed", "futago sessions resume: removed"}, "Replace `job continue` and `session resume`"},
 }
 

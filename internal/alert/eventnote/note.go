@@ -46,12 +46,6 @@ type View struct {
 // IsEmpty reports whether the view adds nothing to its event.
 func (v View) IsEmpty() bool { return v.Named == "" && len(v.History) == 0 }
 
-// EventPage is a page of events with their views.
-type EventPage struct {
-	futago.EventPage
-	Notes []View `json:"notes,omitempty" doc:"With notes=true: one for each event that has a note or MIB names."`
-}
-
 // The actions.
 const (
 	Confirm   = "confirm"

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
+	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/event/trapview"
@@ -71,7 +72,7 @@ func readPage(ctx context.Context, cl *client.Client, q futago.EventQuery, withN
 	if withNotes {
 		query.Set("notes", "true")
 	}
-	var p eventnote.EventPage
+	var p httpapi.EventPage
 	err := cl.Get(ctx, client.EventsPath, query, &p)
 	notes := map[uint64]eventnote.View{}
 	for _, n := range p.Notes {

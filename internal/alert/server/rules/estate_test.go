@@ -161,9 +161,13 @@ func (x *estateState) ports(device string) (r monitoring.Result) {
 		if name == "Gi0/2" && device == "sw1" {
 			item.Port.Alias = "web1 eth0"
 		}
-		if x.down[device+" "+name] {
+		isDown := x.down[device+" "+name]
+		if isDown {
 			item.Outcome, item.Message = monitoring.Down, "the link is down"
-		} else if item = item.With("errors_per_second", x.errors*float64(i/2%2*(3-i))).With("used_percent", x.use); name == "Gi0/1" {
+		} else {
+			item = item.With("errors_per_second", x.errors*float64(i/2%2*(3-i))).With("used_percent", x.use)
+		}
+		if !isDown && name == "Gi0/1" {
 			item.Port.Neighbour, item.Port.FarPort, item.Port.Uplink = other, name, true
 			item.Port.Bundle = "Po1"
 			if device == "sw1" {
