@@ -3723,30 +3723,7 @@ components:
         - receipts
         - trap
       type: object
-    EventnoteEntry:
-      properties:
-        action:
-          enum:
-            - confirm
-            - unconfirm
-            - comment
-          type: string
-        at:
-          format: date-time
-          type: string
-        by:
-          type: string
-        comment:
-          type: string
-        request:
-          type: string
-      required:
-        - at
-        - by
-        - action
-        - request
-      type: object
-    EventnoteEventPage:
+    EventPage:
       properties:
         complete:
           type: boolean
@@ -3776,6 +3753,29 @@ components:
       required:
         - events
         - complete
+      type: object
+    EventnoteEntry:
+      properties:
+        action:
+          enum:
+            - confirm
+            - unconfirm
+            - comment
+          type: string
+        at:
+          format: date-time
+          type: string
+        by:
+          type: string
+        comment:
+          type: string
+        request:
+          type: string
+      required:
+        - at
+        - by
+        - action
+        - request
       type: object
     EventnoteOperation:
       additionalProperties: false
@@ -24094,7 +24094,7 @@ paths:
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/EventnoteEventPage"
+                $ref: "#/components/schemas/EventPage"
           description: OK
           headers:
             Link:
