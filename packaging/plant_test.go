@@ -143,7 +143,7 @@ export no_proxy='*' TOKEN=$(cat token)
 // TestPlant_Tasks runs the tasks of docs/api.md as they are written, through the floating address.
 func TestPlant_Tasks(t *testing.T) {
 	p := newPlant(t)
-	p.once("a", `futago node set web1 --platform linux --host a
+	p.once("a", `futago node set web1 --platform linux --host a --address 192.0.2.1
 		futago token agent --facility web1 | futago agent enrol -; futago agent install
 		futago job add nightly --on web1 -- 'echo once >>/srv/ran; sleep 3; echo the night is over'
 		futago job add broken --on web1 -- false; ! futago job run broken --wait`)

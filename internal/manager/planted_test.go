@@ -36,6 +36,7 @@ import (
 	"github.com/futago/futago/internal/failover/host/report"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -350,6 +351,7 @@ func TestCredentialsInClear(t *testing.T) {
 	doc := json.RawMessage(`{"name":"m","on":"n","every":"1s","http":{"url":"` + server.URL + `","headers":{"Authorization":"Bearer hunter2"}}}`)
 	m := s.manager(admin.at)
 	s.must(m.Store(t.Context(), access.Entry{Outcome: access.Done, Changes: []access.Change{{Object: "monitors/m", After: doc}}},
+		record.Doc{Class: string(record.Migrations), Name: catalog.SealCredentials.Name}, // it has yet to run
 		record.Doc{Class: "monitor", Name: "m", Value: doc},
 		record.Doc{Class: resource.ClassJobUnit, Name: "u", Value: json.RawMessage(`{"id":"u","jobs":[{"id":"j","on":"n","http":{"url":"http://a/?token=hunter2"}}]}`)},
 		record.Doc{Class: "group", Name: "g", Value: json.RawMessage(`{"name":"g","manual":true,"resources":[{"name":"r","exec":{"start":"true"}}],"monitors":[{"name":"m","http":{"url":"http://u:hunter2@a/"}}]}`)}))
