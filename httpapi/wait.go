@@ -44,7 +44,7 @@ func (a *API) awaiting(next http.Handler) http.Handler {
 		}
 		x := &wait{a: a, w: w, r: r, next: next, leaving: a.floating.hold(w, r), began: time.Now(), query: r.URL.RawQuery}
 		if !waits {
-			x.switchAtFloatingAddress()
+			x.switchAtFloatingAddress(r.Context())
 			return
 		}
 		if x.length, err = waitLength(query[waitParameter]); err != nil {
@@ -54,9 +54,9 @@ func (a *API) awaiting(next http.Handler) http.Handler {
 		query.Del(waitParameter)
 		x.query = query.Encode()
 		if r.Method == http.MethodGet {
-			x.read()
+			x.read(r.Context())
 		} else {
-			x.change()
+			x.change(r.Context())
 		}
 	})
 }
@@ -85,17 +85,17 @@ type wait struct {
 }
 
 // serve runs the route, and returns its reply. One that holds does not accept has been sent.
-func (x *wait) serve(holds func(status int, outcome futago.OperationOutcome) bool) *heldReply {
+func (x *wait) serve(ctx context.Context, holds func(status int, outcome futago.OperationOutcome) bool) *heldReply {
 	reply := &heldReply{ResponseWriter: x.w, holds: holds, keepsBody: x.r.Method != http.MethodGet}
-	r := x.r.Clone(x.r.Context())
+	r := x.r.Clone(ctx)
 	r.URL.RawQuery = x.query
 	x.next.ServeHTTP(middleware.NewWrapResponseWriter(reply, r.ProtoMajor), r)
 	return reply
 }
 
 // switchAtFloatingAddress replies 202 to a switchover that has yet to begin, because 204 says that it is done.
-func (x *wait) switchAtFloatingAddress() {
-	reply := x.serve(func(status int, outcome futago.OperationOutcome) bool {
+func (x *wait) switchAtFloatingAddress(ctx context.Context) {
+	reply := x.serve(ctx, func(status int, outcome futago.OperationOutcome) bool {
 		isSwitchover := strings.HasPrefix(x.w.Header().Get(operation.URLHeader), operation.SwitchesPath)
 		return status == http.StatusNoContent && outcome == futago.OutcomeRunning && isSwitchover
 	})
@@ -105,8 +105,8 @@ func (x *wait) switchAtFloatingAddress() {
 }
 
 // change sends the route's reply with the fields of the outcome.
-func (x *wait) change() {
-	reply := x.serve(func(status int, outcome futago.OperationOutcome) bool {
+func (x *wait) change(ctx context.Context) {
+	reply := x.serve(ctx, func(status int, outcome futago.OperationOutcome) bool {
 		if outcome == "" && status < http.StatusMultipleChoices {
 			x.w.Header().Add(warning.Header, "wait had no effect: this request has no outcome, or the leader runs an older release")
 		}
@@ -123,14 +123,14 @@ func (x *wait) change() {
 		status = http.StatusOK
 	}
 	if p.Outcome != futago.OutcomeSucceeded && p.OutcomeURL != "" {
-		p = x.await(p)
+		p = x.await(ctx, p)
 	}
 	x.send(status, doc, p)
 }
 
 // read sends the route's reply as of the end of the wait. If that is unavailable, it sends only the outcome.
-func (x *wait) read() {
-	reply := x.serve(func(status int, outcome futago.OperationOutcome) bool {
+func (x *wait) read(ctx context.Context) {
+	reply := x.serve(ctx, func(status int, outcome futago.OperationOutcome) bool {
 		return status == http.StatusServiceUnavailable || outcome == futago.OutcomeRunning
 	})
 	if !reply.held {
@@ -142,13 +142,13 @@ func (x *wait) read() {
 		x.send(http.StatusOK, nil, futago.Progress{Outcome: futago.OutcomeRunning, OutcomeURL: again.String()})
 		return
 	}
-	p = x.await(p)
+	p = x.await(ctx, p)
 	if x.isInterrupted() {
 		x.send(http.StatusOK, nil, p)
 		return
 	}
 	x.w.Header().Del(operation.OutcomeHeader)
-	reply = x.serve(func(status int, _ futago.OperationOutcome) bool { return status == http.StatusServiceUnavailable })
+	reply = x.serve(ctx, func(status int, _ futago.OperationOutcome) bool { return status == http.StatusServiceUnavailable })
 	if reply.held {
 		x.send(http.StatusOK, nil, p)
 	}
@@ -166,7 +166,7 @@ func (x *wait) isInterrupted() bool {
 }
 
 // await checks an operation until it has an outcome, the time has passed, or the wait is interrupted.
-func (x *wait) await(p futago.Progress) futago.Progress {
+func (x *wait) await(ctx context.Context, p futago.Progress) futago.Progress {
 	deadlines := http.NewResponseController(x.w) // every real connection has them
 	_ = deadlines.SetReadDeadline(time.Time{})
 	_ = deadlines.SetWriteDeadline(time.Now().Add(x.length + writeTimeout))
@@ -175,7 +175,7 @@ func (x *wait) await(p futago.Progress) futago.Progress {
 		x.length = 0
 		x.w.Header().Set("Retry-After", "1")
 	}
-	ctx, cancel := context.WithCancel(x.r.Context())
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
 		defer cancel()
@@ -226,7 +226,7 @@ func (x *wait) check(ctx context.Context, path string) (status int, doc []byte) 
 	r.Header.Del("Accept")
 	holdsAll := func(int, futago.OperationOutcome) bool { return true }
 	reply := &heldReply{ResponseWriter: nowhere{}, holds: holdsAll, keepsBody: true}
-	x.a.Handler().ServeHTTP(reply, r)
+	x.a.Handler().ServeHTTP(reply, r) //nolint:contextcheck // the request carries the context
 	return reply.status, reply.body.Bytes()
 }
 

@@ -28,10 +28,11 @@ type switchover struct {
 	Failure *futago.Fact `json:"failure,omitzero"`
 }
 
+// switchovers has only the latest order. Its sequence has the same name.
+const switchovers record.Class[switchover] = "switchover"
+
 const (
-	// switchovers has only the latest order. Its sequence has the same name.
-	switchovers      record.Class[switchover] = "switchover"
-	latestSwitchover                          = "latest"
+	latestSwitchover = "latest"
 	// switchoverLimit is when an order has failed unless a manager has taken over.
 	switchoverLimit = 30 * time.Second
 	// announcePatience is how long a transfer that no client has ordered waits for the log.
