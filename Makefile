@@ -6,7 +6,7 @@ export CGO_ENABLED ?= 0
 export GOTOOLCHAIN ?= local
 BIN := bin
 LINT := $(BIN)/golangci-lint
-LINT_VERSION := v2.15.0
+LINT_VERSION := v2.16.0
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 export DESTDIR PREFIX
 LDFLAGS := -s -w -X github.com/futago/futago/internal/version.Build=$(VERSION)
@@ -63,7 +63,7 @@ container: optimised agent ## build: build/futago-container.tar, an image for Po
 	SERVED_DIR=$(BIN) packaging/container.sh $(BIN)/futago $(shell $(GO) env GOARCH) build/futago-container.tar
 
 bin/nfpm:
-	env -u GOOS -u GOARCH GOBIN=$(CURDIR)/bin $(COMPILE) $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.0
+	env -u GOOS -u GOARCH GOBIN=$(CURDIR)/bin $(COMPILE) $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.2
 
 image: optimised ## build: build/futago.qcow2, .ova and .vhdx, a virtual machine with Debian and Futago; see docs/image.md
 	packaging/image.sh
@@ -208,7 +208,7 @@ lint: $(LINT) ## start: go build, go vet and golangci-lint on files added since 
 	$(if $(PKGS),,$(MAKE) lint-console)
 
 .PHONY: lint-console fmt-console
-lint-console: ## check: Prettier, ESLint and the unit tests of the console's scripts; installs npm if it is missing
+lint-console: ## check: Prettier, ESLint and the unit tests of the console's scripts; needs Node.js 26
 	httpapi/console/scripts/check.sh
 
 fmt-console: ## upkeep: format the console's scripts

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Lints the demo's OpenAPI document with Redocly, generates a TypeScript client from it,
-# and drives the demo through manager b. Then a generated Go client uses both managers. Needs Node.js 20, npm and bin/futago.
+# and drives the demo through manager b. Then a generated Go client uses both managers. Needs Node.js 26, npm and bin/futago.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 futago=$PWD/bin/futago

@@ -27,7 +27,7 @@ script idiomorph@0.8.0 dist/idiomorph.min.js idiomorph.js
 script uplot@1.6.32 dist/uPlot.iife.min.js uplot.js
 { echo '/*! uPlot 1.6.32, MIT licence: see uplot.js */' && cat package/dist/uPlot.min.css; } >"$static/uplot.css"
 
-unpack lucide-static@1.94.0
+unpack lucide-static@1.99.0
 {
 	licence
 	echo '.icon { fill: none; stroke: currentColor; stroke-width: 2; stroke-linecap: round; stroke-linejoin: round; }'

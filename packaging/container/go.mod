@@ -1,6 +1,6 @@
 module github.com/futago/futago/packaging/container
 
-go 1.26.7
+go 1.27
 
 require github.com/google/go-containerregistry v0.22.1
 

@@ -1,11 +1,11 @@
 module github.com/futago/futago/packaging/terraform
 
-go 1.26.7
+go 1.27
 
 require (
 	github.com/hashicorp/terraform-plugin-framework v1.19.0
 	github.com/hashicorp/terraform-plugin-go v0.31.0
-	go.yaml.in/yaml/v3 v3.0.5
+	go.yaml.in/yaml/v3 v3.0.6
 )
 
 require (

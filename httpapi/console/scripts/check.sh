@@ -7,15 +7,13 @@ cd "$(dirname "$0")/.."
 tools=$PWD/../../build/_console-checks # the underscore hides the Go files in node_modules from go list
 
 if ! command -v npm >/dev/null; then
-	sudo=
-	[ "$(id -u)" -eq 0 ] || sudo=sudo
-	$sudo apt-get update -qq
-	$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends nodejs npm
+	echo 'install Node.js 26 or later, with npm' >&2
+	exit 1
 fi
 if ! cmp -s scripts/package-lock.json "$tools/installed.json"; then
 	mkdir -p "$tools"
 	cp scripts/package.json scripts/package-lock.json "$tools"
-	(cd "$tools" && npm ci --ignore-scripts --no-audit --no-fund --loglevel error)
+	(cd "$tools" && npm ci --engine-strict --ignore-scripts --no-audit --no-fund --loglevel error)
 	cp scripts/package-lock.json "$tools/installed.json"
 fi
 export PATH=$tools/node_modules/.bin:$PATH NODE_PATH=$tools/node_modules

@@ -9,7 +9,7 @@ import (
 func TestCheck(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for name, text := range map[string]string{
-		"go.mod":       "module example\ngo 1.26\n",
+		"go.mod":       "module example\ngo 1.27\n",
 		"p.go":         "package p\nimport \"unicode/utf8\"\nfunc F() int { return utf8.UTFMax }",
 		"p_test.go":    "package p\nfunc g() string { return F() }",
 		"p_windows.go": "package p\nfunc h() { missing() }",

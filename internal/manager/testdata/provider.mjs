@@ -1,15 +1,14 @@
 // An OpenID Connect provider for TestConsoleSingleSignOn. Every name signs in with any password.
 // Arguments: the folder of node_modules, the issuer, a PEM file with certificate and key, redirect URIs.
 // A user does not exist while the working directory has the file removed-NAME.
-import { createPrivateKey, generateKeyPairSync, randomUUID } from "node:crypto";
+import { generateKeyPairSync, randomUUID } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:https";
 
 const [modules, issuer, pemFile, ...redirects] = process.argv.slice(2);
 const { default: Provider } = await import(`${modules}/oidc-provider/lib/index.js`);
-// The key passes through PEM, because Node.js 20 deadlocks if it collects garbage while it exports a generated key as JWK.
-const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048, privateKeyEncoding: { type: "pkcs8", format: "pem" } });
-const key = createPrivateKey(privateKey).export({ format: "jwk" });
+const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
+const key = privateKey.export({ format: "jwk" });
 const provider = new Provider(issuer, {
   clients: [{
     client_id: "futago", client_secret: "a secret", redirect_uris: redirects,
