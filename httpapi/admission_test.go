@@ -278,7 +278,8 @@ func testRepeatedMistakes(t *testing.T, sizes ...int) {
 
 func TestRefusalCountsAllMistakes(t *testing.T) {
 	m := newSmallManager(t, newFake())
-	for _, count := range []int{21, 10_000, 1_300_000} { // a small body, a large one, and one with too many items
+	// Two small bodies, a large one, and one with too many items.
+	for count, stated := range map[int]string{21: "21", 500: "at least 100", 10_000: "10000", 1_300_000: "1300000"} {
 		w := httptest.NewRecorder()
 		body := `{"id":"x","jobs":[` + strings.Repeat("0,", count-1) + "0]}"
 		m.LocalHandler().ServeHTTP(w, m.request(http.MethodPut, "/api/v1/jobs/x?dry_run=true", strings.NewReader(body)))
@@ -286,7 +287,7 @@ func TestRefusalCountsAllMistakes(t *testing.T) {
 		if err := json.Unmarshal(w.Body.Bytes(), &p); err != nil {
 			t.Fatal(err)
 		}
-		want := fmt.Sprintf("the request has %d mistakes, and these are the first: body.jobs[0]: expected object", count)
+		want := fmt.Sprintf("the request has %s mistakes, and these are the first: body.jobs[0]: expected object", stated)
 		if p.Status != http.StatusUnprocessableEntity || len(p.Errors) != 20 || !strings.HasPrefix(p.Detail, want) {
 			t.Errorf("%d mistakes: %d with %d errors: %.200s", count, p.Status, len(p.Errors), p.Detail)
 		}

@@ -180,7 +180,8 @@ func fromHuma(_ huma.Context, _ string, v any) (any, error) {
 	}
 	details := slices.DeleteFunc(m.Errors, func(e *huma.ErrorDetail) bool { return e == nil })
 	first := details[:min(len(details), jsoncheck.MaxListed)]
-	return invalidRequest(m.Status, m.Detail, jsoncheck.Mistakes{First: first, Count: len(details)}), nil
+	mistakes := jsoncheck.Mistakes{First: first, Count: len(details), HasMore: len(details) >= jsoncheck.MaxKept}
+	return invalidRequest(m.Status, m.Detail, mistakes), nil
 }
 
 // invalidRequest lists the first mistakes of a request. Without any, it has the detail.
@@ -209,7 +210,11 @@ func invalidRequest(status int, detail string, mistakes jsoncheck.Mistakes) *Pro
 		p.Fact = wrongFields(p.Errors...)
 	}
 	if mistakes.Count > len(all) {
-		p.Fact = inputfact.ManyMistakes.New(mistakes.Count, p.Fact)
+		counted := inputfact.ManyMistakes
+		if mistakes.HasMore {
+			counted = inputfact.UncountedMistakes
+		}
+		p.Fact = counted.New(mistakes.Count, p.Fact)
 		p.Detail = fact.Statement(p.Fact)
 	}
 	return p

@@ -2927,6 +2927,7 @@ components:
           description: "TCP ports. Default: 22, 80, 443, 445, 3306, 3389, 5432, 5985."
           items:
             format: int32
+            maximum: 65535
             minimum: 0
             type: integer
           type:
@@ -2959,6 +2960,7 @@ components:
         snmp_port:
           description: "Default: that of each credential, or 161."
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         via:
@@ -3060,6 +3062,7 @@ components:
           description: Those of the ports that only the host itself can reach.
           items:
             format: int32
+            maximum: 65535
             minimum: 0
             type: integer
           type:
@@ -3088,6 +3091,7 @@ components:
           description: The TCP ports on which it listens.
           items:
             format: int32
+            maximum: 65535
             minimum: 0
             type: integer
           type:
@@ -3346,6 +3350,7 @@ components:
           description: "TCP ports. Default: 22, 80, 443, 445, 3306, 3389, 5432, 5985."
           items:
             format: int32
+            maximum: 65535
             minimum: 0
             type: integer
           type:
@@ -3378,6 +3383,7 @@ components:
         snmp_port:
           description: "Default: that of each credential, or 161."
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         via:
@@ -7864,6 +7870,7 @@ components:
         port:
           description: "The server's port. Default: that of the protocol."
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         type:
@@ -7881,6 +7888,7 @@ components:
         port:
           description: Required for A and AAAA.
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         type:
@@ -7915,6 +7923,7 @@ components:
         port:
           description: "The server's port. Default: that of the protocol."
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
       type: object
@@ -8387,6 +8396,7 @@ components:
         port:
           description: "The server's port. Default: that of the protocol."
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         version:
@@ -8633,6 +8643,7 @@ components:
         port:
           description: "The server's port. Default: that of the protocol."
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         socket:
@@ -8739,6 +8750,7 @@ components:
         port:
           description: Default 161.
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         retries:
@@ -8829,6 +8841,7 @@ components:
         port:
           description: "The server's port. Default: that of the protocol."
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         query:
@@ -8881,6 +8894,7 @@ components:
         port:
           description: "The server's port. Default: that of the protocol."
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         private_key:
@@ -8906,6 +8920,7 @@ components:
         port:
           description: "The server's port. Default: that of the protocol."
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         share:
@@ -9108,6 +9123,7 @@ components:
         port:
           description: The port to connect to.
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         send:
@@ -9275,6 +9291,7 @@ components:
         port:
           description: "The server's port. Default: that of the protocol."
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         tls:
@@ -9579,6 +9596,7 @@ components:
             - "null"
         awake_port:
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         credentials:
@@ -9703,6 +9721,7 @@ components:
         awake_port:
           description: The UDP port at which its agent is woken.
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         credentials:
@@ -11939,6 +11958,7 @@ components:
         port:
           description: "The server's port. Default: that of the protocol."
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         retries:
@@ -12047,6 +12067,7 @@ components:
         port:
           description: "The server's port. Default: that of the protocol."
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         private_key:
@@ -12103,6 +12124,7 @@ components:
           description: "TCP ports. Default: 22, 80, 443, 445, 3306, 3389, 5432, 5985."
           items:
             format: int32
+            maximum: 65535
             minimum: 0
             type: integer
           type:
@@ -12135,6 +12157,7 @@ components:
         snmp_port:
           description: "Default: that of each credential, or 161."
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         via:
@@ -13153,6 +13176,7 @@ components:
           type: string
         facility:
           format: int32
+          maximum: 255
           minimum: 0
           type: integer
         format:
@@ -14607,6 +14631,7 @@ components:
         port:
           description: "The server's port. Default: that of the protocol."
           format: int32
+          maximum: 65535
           minimum: 0
           type: integer
         tls:

@@ -47,15 +47,21 @@ func FuzzFind(f *testing.F) {
 		if len(piece) > Small || json.Unmarshal([]byte(piece), &decoded) != nil {
 			return
 		}
-		text := []byte(`{"Name":null,"unknown":1,"trees":[` + strings.Repeat(piece+",", Small/len(piece)) + piece + "]}")
-		if err := json.Unmarshal(text, &decoded); err != nil {
-			t.Skip(err) // it is nested too deeply
+		var once huma.ValidateResult
+		huma.Validate(schemas, schema, huma.NewPathBuffer(nil, 0), huma.ModeWriteToServer, decoded, &once)
+		if len(once.Errors) >= MaxKept {
+			t.Skip("the framework has not counted them all")
 		}
-		var want huma.ValidateResult
-		huma.Validate(schemas, schema, huma.NewPathBuffer(nil, 0), huma.ModeWriteToServer, decoded, &want)
-		got := Find(schemas, schema, "body", text)
-		if got.Count != len(want.Errors) || len(got.First) != min(got.Count, MaxListed) {
-			t.Errorf("got %d mistakes and the first %d, want %d", got.Count, len(got.First), len(want.Errors))
+		for _, copies := range []int{2 * MaxKept, Small/len(piece) + 1} {
+			text := []byte(`{"Name":null,"unknown":1,"trees":[` + strings.Repeat(piece+",", copies-1) + piece + "]}")
+			if !json.Valid(text) {
+				t.Skip("it is nested too deeply")
+			}
+			want := 1 + copies*len(once.Errors)
+			got := Find(schemas, schema, "body", text)
+			if got.Count != want || len(got.First) != min(want, MaxListed) {
+				t.Errorf("got %d mistakes and the first %d, want %d", got.Count, len(got.First), want)
+			}
 		}
 	})
 }

@@ -13,7 +13,9 @@ import (
 const (
 	// MaxListed is how many mistakes an error lists.
 	MaxListed = 20
-	// Small is the length up to which a text can be validated whole, because it cannot have many mistakes.
+	// MaxKept is how many mistakes the framework keeps of one value. It does not count the rest.
+	MaxKept = 100
+	// Small is the length up to which a text is cheap to decode whole.
 	Small = 16 << 10
 )
 
@@ -22,9 +24,11 @@ type Mistakes struct {
 	// First has up to MaxListed of them.
 	First []*huma.ErrorDetail
 	Count int
+	// HasMore says that counting stopped at Count.
+	HasMore bool
 }
 
-// Find validates a text piece by piece, because the framework would keep every mistake. It does not
+// Find validates a text piece by piece, which counts its mistakes without decoding it whole. It does not
 // check a large array's length, or that a large object is complete. A text that is not JSON has no mistakes.
 func Find(schemas huma.Registry, schema *huma.Schema, field string, text []byte) Mistakes {
 	f := finder{schemas: schemas, path: huma.NewPathBuffer(nil, 0)}
@@ -49,10 +53,7 @@ func (f *finder) value(s *huma.Schema, v gjson.Result) {
 	switch {
 	case v.Type != gjson.JSON:
 		f.validate(s, v.Value())
-	case len(v.Raw) <= Small:
-		var decoded any
-		_ = json.Unmarshal([]byte(v.Raw), &decoded) // the framework reports a number that is out of range
-		f.validate(s, decoded)
+	case len(v.Raw) <= Small && f.validateWhole(s, v):
 	case v.IsArray() && s.Type == huma.TypeArray:
 		f.items(s.Items, v)
 	case v.IsObject() && s.Type == huma.TypeObject:
@@ -66,6 +67,19 @@ func (f *finder) value(s *huma.Schema, v gjson.Result) {
 	default:
 		f.validate(s, map[string]any{})
 	}
+}
+
+// validateWhole counts the mistakes of a value, and reports false if the framework cannot keep them all.
+func (f *finder) validateWhole(s *huma.Schema, v gjson.Result) bool {
+	var decoded any
+	_ = json.Unmarshal([]byte(v.Raw), &decoded) // the framework reports a number that is out of range
+	huma.Validate(f.schemas, s, f.path, huma.ModeWriteToServer, decoded, &f.result)
+	if len(f.result.Errors) >= MaxKept {
+		f.result.Reset()
+		return false
+	}
+	f.collect()
+	return true
 }
 
 func (f *finder) items(s *huma.Schema, array gjson.Result) {

@@ -33,6 +33,13 @@ var (
 		Japanese:       "リクエストに {count} 件の誤りがあります。最初の誤り: {cause}",
 		JapaneseAdvice: "リクエストを修正してください。形式は /openapi.yaml にあります",
 	})
+	UncountedMistakes = fact.Declare(fact.Kind{
+		Code: "uncounted-mistakes", Params: "count cause",
+		English:        "the request has at least {count} mistakes, and these are the first: {cause}",
+		Advice:         "correct the request; /openapi.yaml describes it",
+		Japanese:       "リクエストに {count} 件以上の誤りがあります。最初の誤り: {cause}",
+		JapaneseAdvice: "リクエストを修正してください。形式は /openapi.yaml にあります",
+	})
 	WrongFields = fact.Declare(fact.Kind{
 		Code: "wrong-fields", Params: "fields",
 		English:        "{;fields}",

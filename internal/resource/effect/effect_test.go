@@ -24,7 +24,7 @@ func TestDiff(t *testing.T) {
 	} {
 		var got strings.Builder
 		for _, f := range Diff(version(c[0]), version(c[1])) {
-			fmt.Fprintf(&got, "%s:%s>%s ", f.Path, f.Old, f.New)
+			fmt.Fprintf(&got, "%s:%s>%s ", f.Path, string(f.Old), string(f.New))
 		}
 		if got.String() != c[2] {
 			t.Errorf("%s to %s: got %s, want %s", c[0], c[1], &got, c[2])
