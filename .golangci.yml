@@ -65,6 +65,10 @@ linters:
       # in a transaction has that of the transaction.
       - path: (_test\.go$|^integration/)
         linters: [contextcheck]
+      # S2 is the format of stored samples and labels.
+      - path: ^internal/metric/server/history/
+        linters: [staticcheck]
+        text: S2 is superseded
       # This file is compiled into the commands under comparison, where it is called.
       - path: ^integration/internal/compat/testdata/grammar\.go$
         linters: [unused]

@@ -368,7 +368,7 @@ func (c creation[T, R]) register(r kindRoutes) {
 			return &createdOutput[R]{Status: http.StatusOK, Body: reply}, err
 		}
 		if err == nil && recorder.Report.Effect != effect.Created { // a token need not pass the editor
-			recorder.Record([]effect.Change{{Object: effect.Object{Kind: r.Plural, Name: name}, Effect: effect.Created}}, resource.RequestOf(ctx).DryRun)
+			recorder.Record([]effect.Change{{Kind: r.Plural, Name: name, Effect: effect.Created}}, resource.RequestOf(ctx).DryRun)
 		}
 		out := &createdOutput[R]{Status: http.StatusCreated, Body: reply}
 		if name != "" { // a dry run may have none

@@ -28,7 +28,7 @@ func TestNestedSessionsResumeUnderLeaderKills(t *testing.T) {
 		for i := 1; i < len(list); i++ {
 			list[i].When = &futago.JobCondition{Job: list[i-1].ID}
 		}
-		return futago.JobUnit{Job: futago.Job{ID: id, Jobs: list}}
+		return futago.JobUnit{ID: id, Jobs: list}
 	}
 	const failsOnce = `case "$FUTAGO_RUN" in *~1:*) exit 1;; esac`
 	f.do(http.MethodPut, client.JobsPath+"/inner", chain("inner", command("a", failsOnce), command("b", failsOnce), command("c", failsOnce), command("d", failsOnce)), nil)

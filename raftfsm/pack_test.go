@@ -24,7 +24,7 @@ func TestPack_ConcurrentProposals(t *testing.T) {
 	var entries sync.Map
 	for i := range proposals {
 		wg.Go(func() {
-			p := &command.PutToken{Meta: command.Meta{ID: command.ID{9, byte(i), byte(i >> 8)}, At: time.Now().UTC()}}
+			p := &command.PutToken{ID: command.ID{9, byte(i), byte(i >> 8)}, At: time.Now().UTC()}
 			want := futago.CodeInvalid
 			if i%3 > 0 {
 				p.Token, want = futago.Token{ID: fmt.Sprint("t", i), Role: futago.RoleViewer}, ""

@@ -59,7 +59,7 @@ func encodeChunk(first uint64, h *chunkHeads, traps []byte) []byte {
 
 func (d *blockDecoder) decodeChunk(b []byte) ([]packedEvent, error) {
 	frames := column{rest: b}
-	e := packedEvent{EventRow: EventRow{ID: uint64(frames.number())}}
+	e := packedEvent{ID: uint64(frames.number())}
 	err := d.heads.Read(frames.take(frames.number()))
 	if err = errors.Join(err, d.traps.Read(frames.rest)); err != nil || len(d.heads.Parts) != headCount {
 		return nil, errors.Join(errBlock, err)

@@ -69,7 +69,7 @@ func (s *Store) loseSinceBackup(ctx context.Context, a Applied, noteDevice func(
 	if err != nil {
 		return err
 	}
-	l := Loss{Gap: lost.Gap{From: time.Unix(0, a.LogTime).UTC()}, nextEvent: a.NextEvent, noteDevice: noteDevice}
+	l := Loss{From: time.Unix(0, a.LogTime).UTC(), nextEvent: a.NextEvent, noteDevice: noteDevice}
 	if l.Version, err = clusterversion.Decode(encoded); err != nil {
 		return err
 	}

@@ -13,11 +13,11 @@ import (
 
 func sampleOutline() []byte {
 	return outlineOf([]packedEvent{
-		{EventRow: EventRow{ID: 7, At: -1, Severity: 3}},
-		{EventRow: EventRow{ID: 8, At: 5e9 + 1, Severity: 7}},
-		{EventRow: EventRow{ID: 9, At: 6e9 - 1}},
-		{EventRow: EventRow{ID: 12, At: 5e9, Severity: 200}},
-		{EventRow: EventRow{ID: 13, At: math.MaxInt64, Severity: 1}},
+		{ID: 7, At: -1, Severity: 3},
+		{ID: 8, At: 5e9 + 1, Severity: 7},
+		{ID: 9, At: 6e9 - 1},
+		{ID: 12, At: 5e9, Severity: 200},
+		{ID: 13, At: math.MaxInt64, Severity: 1},
 	})
 }
 

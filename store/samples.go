@@ -55,7 +55,7 @@ func damagedSamples(c *litedb.Conn, table string, id int64) error {
 func parseSeries(c *litedb.Conn, r litedb.Row) (samples.Series, error) {
 	s := samples.Series{
 		ID: uint32(r.Int(0)), Name: r.Text(6), Day: r.Int(7),
-		Identity: samples.Identity{Node: futago.FacilityID(r.Text(1)), Monitor: r.Text(2), Type: r.Text(3), Metric: r.Text(4), Key: r.Text(5)},
+		Node: futago.FacilityID(r.Text(1)), Monitor: r.Text(2), Type: r.Text(3), Metric: r.Text(4), Key: r.Text(5),
 	}
 	if seriesSum(&s) != r.Int(8) {
 		return s, damagedSamples(c, "series", r.Int(0))

@@ -20,13 +20,13 @@ func TestSeriesByNodeOrLabel(t *testing.T) {
 	s := open(t, t.TempDir())
 	raise(t, s)
 	stored := []samples.Series{
-		{ID: 1, Name: "up", Identity: samples.Identity{Node: "web", Key: `job="a"`}},
-		{ID: 2, Name: "up", Identity: samples.Identity{Node: "web", Key: `node="web"`}},
-		{ID: 3, Name: "up", Identity: samples.Identity{Node: "db", Key: `node="web"`}},
-		{ID: 4, Name: "up", Identity: samples.Identity{Key: `exported_node="web"`}},
-		{ID: 5, Name: "up", Identity: samples.Identity{Node: "db", Key: `node="mail"`}},
-		{ID: 6, Name: "up", Identity: samples.Identity{Node: "db", Key: `job="web"`}},
-		{ID: 7, Name: "load", Identity: samples.Identity{Node: "db", Key: `node="web"`}},
+		{ID: 1, Name: "up", Node: "web", Key: `job="a"`},
+		{ID: 2, Name: "up", Node: "web", Key: `node="web"`},
+		{ID: 3, Name: "up", Node: "db", Key: `node="web"`},
+		{ID: 4, Name: "up", Key: `exported_node="web"`},
+		{ID: 5, Name: "up", Node: "db", Key: `node="mail"`},
+		{ID: 6, Name: "up", Node: "db", Key: `job="web"`},
+		{ID: 7, Name: "load", Node: "db", Key: `node="web"`},
 	}
 	amend(t, s, func(tx *Tx) error { return tx.WriteSamples(&samples.Change{Series: stored}) })
 	check := func(t *testing.T) {

@@ -169,8 +169,10 @@ type fileReport struct {
 }
 
 func (x *watcher) reportFile(ctx context.Context, f found) error {
-	r := fileReport{Found: (*report)(&f), Replaced: &overtaken{x, f}}
-	r.Files = map[string]consumed.File{f.Path: f.stamp().with(f.Identity)}
+	r := fileReport{
+		Found: (*report)(&f), Replaced: &overtaken{x, f},
+		Files: map[string]consumed.File{f.Path: f.stamp().with(f.Identity)},
+	}
 	return x.commit(ctx, r)
 }
 

@@ -45,7 +45,7 @@ func (x *watcher) reportOpenFile(ctx context.Context) {
 	}
 	x.mu.Unlock()
 	if due {
-		_ = x.commit(ctx, fileReport{Report: consumed.Report{Writer: &consumed.Writer{Path: path}}}) // the next one replaces it
+		_ = x.commit(ctx, fileReport{Writer: &consumed.Writer{Path: path}}) // the next one replaces it
 	}
 }
 
@@ -81,7 +81,7 @@ func (x *watcher) reportLeft(ctx context.Context) {
 	for _, path := range paths[min(len(paths), consumed.MaxChanges):] {
 		delete(files, path)
 	}
-	_ = x.commit(ctx, fileReport{Report: consumed.Report{Left: files}}) // a refusal means that the node has moved
+	_ = x.commit(ctx, fileReport{Left: files}) // a refusal means that the node has moved
 }
 
 // overtaken says whether the path of a found file already holds a later arrival. That is checked

@@ -33,8 +33,8 @@ func TestOnlyJobsThatRanSucceed(t *testing.T) {
 
 func TestRerunOffersTheFailedNodes(t *testing.T) {
 	job := jobRow{SessionTree: &futago.SessionTree{
-		SessionJob: futago.SessionJob{State: futago.JobEnded, Status: futago.JobAbnormal},
-		Runs:       []futago.SessionRun{{Node: "db2", Status: futago.JobAbnormal}, {Node: "web1", Status: futago.JobNormal}},
+		State: futago.JobEnded, Status: futago.JobAbnormal,
+		Runs: []futago.SessionRun{{Node: "db2", Status: futago.JobAbnormal}, {Node: "web1", Status: futago.JobNormal}},
 	}}
 	if got := job.choice(futago.JobVerbStart).Failed; !slices.Equal(got, []futago.FacilityID{"db2"}) {
 		t.Errorf("got %q", got)

@@ -19,8 +19,8 @@ func TestSilenceShowsWhichProblemsItCovers(t *testing.T) {
 		{alert.Failure, alert.Critical, "failure only", "障害のみ"},
 		{alert.Failure, alert.Warning, "unless critical", "危険を除く"},
 	} {
-		a := alert.Alert{Subject: alert.Subject{Source: alert.FromMonitor, Name: "web", Concern: c.concern}, Priority: c.priority}
-		silence := alert.Silence{Subject: &a.Subject, Selector: alert.Selector{Priorities: a.SilencedPriorities()}}
+		a := alert.Alert{Source: alert.FromMonitor, Name: "web", Concern: c.concern, Priority: c.priority}
+		silence := alert.Silence{Subject: &a.Subject, Priorities: a.SilencedPriorities()}
 		row, templates := silenceRowOf(&silence, time.Time{}), templatesOf("silences")
 		var english, translated strings.Builder
 		err := japanese().templates(templates).ExecuteTemplate(&translated, "silence-covers", row)

@@ -26,7 +26,7 @@ func TestAlertListTranslatesOnlyOwnText(t *testing.T) {
 		{fact.Text(full), full, "ディスク /data の使用率が 94% です"},
 		{"try again; see futago agents", fact.Sentence("try again; see futago agents"), "<bdi>もう一度お試しください</bdi>"},
 	} {
-		a := alert.Alert{Subject: alert.Subject{Source: alert.FromMonitor, Name: "workers"}, Priority: alert.Critical, Message: c.message, Fact: c.f}
+		a := alert.Alert{Source: alert.FromMonitor, Name: "workers", Priority: alert.Critical, Message: c.message, Fact: c.f}
 		var page strings.Builder
 		if err := japanese().templates(templatesOf("alerts")).ExecuteTemplate(&page, "alert-cells", alertRowOf(&a, false)); err != nil {
 			t.Fatal(err)

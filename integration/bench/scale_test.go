@@ -16,7 +16,7 @@ import (
 )
 
 func (s *site) startOnAll(jobs int) error {
-	u := futago.JobUnit{Job: futago.Job{ID: "u"}}
+	u := futago.JobUnit{ID: "u"}
 	for i := range jobs {
 		u.Jobs = append(u.Jobs, futago.Job{ID: futago.JobID(fmt.Sprint("j", i)), On: string(futago.ScopeAll), Run: &futago.JobCommand{Command: "echo {{node.id}}"}})
 	}

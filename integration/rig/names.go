@@ -60,7 +60,7 @@ func (s *nameServer) serve(c net.PacketConn) {
 
 func (s *nameServer) answer(id uint16, q dnsmessage.Question) *dnsmessage.Message {
 	m := &dnsmessage.Message{
-		Header:    dnsmessage.Header{ID: id, Response: true, Authoritative: true, RCode: dnsmessage.RCodeNameError},
+		ID: id, Response: true, Authoritative: true, RCode: dnsmessage.RCodeNameError,
 		Questions: []dnsmessage.Question{q},
 	}
 	for _, h := range s.rig.Lab.Hosts() {

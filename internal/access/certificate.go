@@ -25,11 +25,9 @@ type Certificate struct {
 
 // Certificates declares the kind.
 var Certificates = resource.Declare(resource.Declaration[Certificate]{
-	Info: resource.Info{
-		Name: "certificate", Plural: "certificates", Class: "certificate", Write: futago.RoleAdmin, Limit: 20,
-		Doc:     "Serves the console and API under further DNS names, with the site's certificate or one from the cluster's CA.",
-		Example: "name: console\ndns_names: [futago.example.com]",
-	},
+	Name: "certificate", Plural: "certificates", Class: "certificate", Write: futago.RoleAdmin, Limit: 20,
+	Doc:      "Serves the console and API under further DNS names, with the site's certificate or one from the cluster's CA.",
+	Example:  "name: console\ndns_names: [futago.example.com]",
 	Validate: (*Certificate).validate,
 	Columns:  []string{"DNS names", "issuer", "expires"},
 	Row: func(c *Certificate) []string {

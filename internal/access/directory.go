@@ -46,12 +46,10 @@ type GroupRole struct {
 
 // Directories declares the kind.
 var Directories = resource.Declare(resource.Declaration[Directory]{
-	Info: resource.Info{
-		Name: "directory", Plural: "directories", Class: ClassDirectory, Write: futago.RoleAdmin, Limit: 10,
-		Doc: "An LDAP or Active Directory service whose users may sign in.",
-		Example: "name: corp\nurls: [ldaps://ldap.example.com]\nbind_dn: cn=futago,dc=example,dc=com\nbind_password: secret\nbase_dn: dc=example,dc=com\n" +
-			"groups:\n- {dn: \"cn=ops,dc=example,dc=com\", role: operator}",
-	},
+	Name: "directory", Plural: "directories", Class: ClassDirectory, Write: futago.RoleAdmin, Limit: 10,
+	Doc: "An LDAP or Active Directory service whose users may sign in.",
+	Example: "name: corp\nurls: [ldaps://ldap.example.com]\nbind_dn: cn=futago,dc=example,dc=com\nbind_password: secret\nbase_dn: dc=example,dc=com\n" +
+		"groups:\n- {dn: \"cn=ops,dc=example,dc=com\", role: operator}",
 	Validate: (*Directory).validate,
 	Check: func(ctx context.Context, r record.Reader, _, next *Directory) error {
 		if next == nil {

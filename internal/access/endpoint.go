@@ -29,11 +29,9 @@ type Endpoint struct {
 
 // Endpoints declares the kind.
 var Endpoints = resource.Declare(resource.Declaration[Endpoint]{
-	Info: resource.Info{
-		Name: "endpoint", Plural: "endpoints", Class: "endpoint", Write: futago.RoleAdmin, Limit: 1,
-		Doc:     "The endpoint, named default, has the cluster's outside addresses and trusted proxies.",
-		Example: "name: default\naddresses: [\"203.0.113.1:17701\"]\nconsole_url: https://futago.example.com\ntrusted_proxies: [192.0.2.5]",
-	},
+	Name: "endpoint", Plural: "endpoints", Class: "endpoint", Write: futago.RoleAdmin, Limit: 1,
+	Doc:      "The endpoint, named default, has the cluster's outside addresses and trusted proxies.",
+	Example:  "name: default\naddresses: [\"203.0.113.1:17701\"]\nconsole_url: https://futago.example.com\ntrusted_proxies: [192.0.2.5]",
 	Validate: (*Endpoint).validate,
 	Columns:  []string{"addresses", "console", "trusted proxies"},
 	Row: func(e *Endpoint) []string {

@@ -60,11 +60,9 @@ type Role struct {
 
 // Roles declares the kind.
 var Roles = resource.Declare(resource.Declaration[Role]{
-	Info: resource.Info{
-		Name: "role", Plural: "roles", Class: "role", Write: futago.RoleAdmin, Limit: 1000,
-		Doc:     "A custom role grants permissions by kind of object, within scopes and job units.",
-		Example: "name: web-team\npermissions: {alerts: operate, nodes: read, runs: operate, jobs: write}\nscopes: [SHOP]\nunits: [web-*]\nrun_as: [deploy]",
-	},
+	Name: "role", Plural: "roles", Class: "role", Write: futago.RoleAdmin, Limit: 1000,
+	Doc:      "A custom role grants permissions by kind of object, within scopes and job units.",
+	Example:  "name: web-team\npermissions: {alerts: operate, nodes: read, runs: operate, jobs: write}\nscopes: [SHOP]\nunits: [web-*]\nrun_as: [deploy]",
 	Validate: (*Role).validate,
 	References: func(r *Role) []resource.Ref {
 		return append(resource.Each(resource.Ref{Field: "scopes", Class: resource.ClassFacility}, &r.Scopes), resource.Patterns("units", resource.ClassJobUnit, r.Units)...)

@@ -13,7 +13,7 @@ import (
 func (w *world) flood(source alert.Source, name string, p alert.Priority, count int) {
 	var in alert.Input
 	for i := range count {
-		in.Signals = append(in.Signals, alert.Signal{Subject: alert.Subject{Source: source, Name: name, Key: fmt.Sprint(i)}, Priority: p})
+		in.Signals = append(in.Signals, alert.Signal{Source: source, Name: name, Key: fmt.Sprint(i), Priority: p})
 	}
 	w.Accept(w.now, in)
 	w.settle()
@@ -71,7 +71,7 @@ func TestFloodLeavesSpaceInTheOutbox(t *testing.T) {
 	w := newWorld(t, atOnce)
 	w.broken = map[string]alert.Attempt{"ops": {Error: "down", Failure: busy(0)}}
 	raise := func(name string, key int) {
-		w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Subject: alert.Subject{Source: alert.FromRule, Name: name, Key: fmt.Sprint(key)}, Priority: alert.Critical}}})
+		w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Source: alert.FromRule, Name: name, Key: fmt.Sprint(key), Priority: alert.Critical}}})
 		w.commit()
 	}
 	for i := range 1010 {

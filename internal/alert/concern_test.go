@@ -74,11 +74,11 @@ func TestRecoveryOfALostAgent(t *testing.T) {
 	heard := time.Date(2027, 1, 4, 2, 17, 44, 0, time.UTC)
 	first, last := fact.Sentence("another agent is connected"), alertfact.AgentClosed.New(heard)
 	a := alert.Alert{
-		Subject: alert.Subject{Source: alert.FromMonitor, Concern: alert.Failure},
+		Source: alert.FromMonitor, Concern: alert.Failure,
 		Problem: &alert.Problem{Priority: alert.Critical, Fact: last},
 		History: []alert.Entry{{Priority: alert.Critical, Fact: alertfact.Line.New(fact.Sentence("critical"), first)}},
 	}
-	n := alert.Notice{Since: heard.Add(48 * time.Second), Context: alert.Context{Was: a.WorstProblem()}}
+	n := alert.Notice{Since: heard.Add(48 * time.Second), Was: a.WorstProblem()}
 	if n.Was != last || !n.Began().Equal(heard) {
 		t.Errorf("it was %q from %s", fact.Text(n.Was), n.Began())
 	}

@@ -116,11 +116,9 @@ const ClassChannel = "channel"
 
 // Routes declares routes.
 var Routes = resource.Declare(resource.Declaration[Route]{
-	Info: resource.Info{
-		Name: "route", Plural: "routes", Class: "route", Write: futago.RoleOperator, Limit: 500,
-		Doc:     "A route sends the alerts that it selects to channels.",
-		Example: "name: everything\nchannels: [ops]\nescalate:\n  - {after: 15m, channels: [pager]}",
-	},
+	Name: "route", Plural: "routes", Class: "route", Write: futago.RoleOperator, Limit: 500,
+	Doc:      "A route sends the alerts that it selects to channels.",
+	Example:  "name: everything\nchannels: [ops]\nescalate:\n  - {after: 15m, channels: [pager]}",
 	Validate: (*Route).check,
 	Estimate: func(r *Route) resource.Cost { return resource.Cost{AlertSteps: r.comparisons()} },
 	References: func(r *Route) []resource.Ref {
@@ -176,11 +174,9 @@ func (s *Silence) faults() []string {
 
 // Silences declares silences and maintenance windows.
 var Silences = resource.Declare(resource.Declaration[Silence]{
-	Info: resource.Info{
-		Name: "silence", Plural: "silences", Class: "silence", Write: futago.RoleOperator, Limit: 2000,
-		Doc:     "A silence withholds notifications for a period, or whenever a calendar operates.",
-		Example: "name: rack-move\non: [web1]\nuntil: 2027-01-31T06:00:00+09:00",
-	},
+	Name: "silence", Plural: "silences", Class: "silence", Write: futago.RoleOperator, Limit: 2000,
+	Doc:     "A silence withholds notifications for a period, or whenever a calendar operates.",
+	Example: "name: rack-move\non: [web1]\nuntil: 2027-01-31T06:00:00+09:00",
 	Validate: func(s *Silence) error {
 		switch {
 		case s.Until.IsZero() && s.Calendar == "":
@@ -265,11 +261,9 @@ func (d *Dependency) check() error {
 
 // Dependencies declares dependencies.
 var Dependencies = resource.Declare(resource.Declaration[Dependency]{
-	Info: resource.Info{
-		Name: "dependency", Plural: "dependencies", Class: "dependency", Write: futago.RoleOperator, Limit: 2000,
-		Doc:     "A dependency withholds the notifications of nodes while all their parents are down.",
-		Example: "name: osaka\non: [osaka-office]\nparents: [osaka-router]\nalerts: [ping]",
-	},
+	Name: "dependency", Plural: "dependencies", Class: "dependency", Write: futago.RoleOperator, Limit: 2000,
+	Doc:      "A dependency withholds the notifications of nodes while all their parents are down.",
+	Example:  "name: osaka\non: [osaka-office]\nparents: [osaka-router]\nalerts: [ping]",
 	Validate: func(d *Dependency) error { return cmp.Or(d.check(), d.From.Validate()) },
 	Complete: func(next, old *Dependency, _ string) { next.From = origin.Settle(next.Name, next.From, old.From) },
 	Estimate: func(d *Dependency) resource.Cost {

@@ -61,7 +61,7 @@ func TestRouteSince(t *testing.T) {
 
 func TestMeasuredAlertLosesItsData(t *testing.T) {
 	w := newWorld(t, atOnce+"dependencies: [{name: d, on: a, parents: a, alerts: ping, only: size}]")
-	s := alert.Signal{Subject: alert.Subject{Source: alert.FromMonitor, Name: "size", Node: "a"}, Priority: alert.Warning, Exceeded: []string{"bytes"}}
+	s := alert.Signal{Source: alert.FromMonitor, Name: "size", Node: "a", Priority: alert.Warning, Exceeded: []string{"bytes"}}
 	for _, s.NoData = range []bool{false, true, false} {
 		w.Accept(w.now, alert.Input{Signals: []alert.Signal{s}})
 		w.step("a=critical")

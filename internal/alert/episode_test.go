@@ -26,7 +26,7 @@ func TestAlreadyOverIsTheLastMessage(t *testing.T) {
 
 func TestRestartHasNoRecovery(t *testing.T) {
 	w := episodeWorld(t)
-	restart := alert.Signal{Subject: alert.Subject{Source: alert.FromMonitor, Name: "ping", Node: "a"}, Priority: alert.Warning, Degraded: true, Condition: alert.Restart}
+	restart := alert.Signal{Source: alert.FromMonitor, Name: "ping", Node: "a", Priority: alert.Warning, Degraded: true, Condition: alert.Restart}
 	w.Accept(w.now, alert.Input{Signals: []alert.Signal{restart}})
 	w.play("30s > mail:a=warning pager:a=warning; 10m a=ok; 30s > pager:a=ok; 1h", true)
 }
@@ -34,7 +34,7 @@ func TestRestartHasNoRecovery(t *testing.T) {
 func TestResultOfOwnAgentDoesNotWaitForItsHost(t *testing.T) {
 	for fromHost, script := range map[bool]string{true: "> ops:a=critical", false: "; 1m > ops:a=critical"} {
 		w := newWorld(t, atOnce+"dependencies: [{name: d, on: a, parents: a, alerts: [ping]}]")
-		hang := alert.Signal{Subject: alert.Subject{Source: alert.FromMonitor, Name: "db", Node: "a"}, Priority: alert.Critical, FromHost: fromHost}
+		hang := alert.Signal{Source: alert.FromMonitor, Name: "db", Node: "a", Priority: alert.Critical, FromHost: fromHost}
 		w.Accept(w.now, alert.Input{Signals: []alert.Signal{hang}})
 		w.play(script, false)
 	}

@@ -60,7 +60,7 @@ func TestOnlyALastingFailureIsReported(t *testing.T) {
 }
 
 func TestStuckMessageIsAWarningUntilItExpires(t *testing.T) {
-	for _, failure := range []alert.Attempt{{Error: "500", Crashed: true}, {Error: "403", Failure: peer.Failure{Verdict: peer.Refused, Forbidden: true}}} {
+	for _, failure := range []alert.Attempt{{Error: "500", Crashed: true}, {Error: "403", Verdict: peer.Refused, Forbidden: true}} {
 		w := newWorld(t, atOnce)
 		w.reply = func(d alert.Delivery) (a alert.Attempt) {
 			if d.Alerts[0].Node == "a" {

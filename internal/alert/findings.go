@@ -79,7 +79,7 @@ func (s *State) summarise(now time.Time, list []due, budget int) int {
 		if !isCounted {
 			fresh = append(fresh, d)
 		} else if budget > 0 {
-			s.addNotices(now, &Delivery{Number: number, Message: Message{Route: d.route.Name, Channel: d.channel}}, []due{d})
+			s.addNotices(now, &Delivery{Number: number, Route: d.route.Name, Channel: d.channel}, []due{d})
 			delete(s.unlisted, key)
 			budget--
 		}
@@ -94,10 +94,11 @@ func (s *State) summarise(now time.Time, list []due, budget int) int {
 		return budget
 	}
 	s.counters.Messages++
-	m := &Delivery{Number: s.counters.Messages, start: now, Message: Message{
+	m := &Delivery{
+		Number: s.counters.Messages, start: now,
 		ID: fmt.Sprintf("%s-%d", s.nonce, s.counters.Messages), Channel: channel, At: now,
 		Digest: true, Upgrade: true, Unlisted: len(fresh) - listed,
-	}}
+	}
 	for _, d := range slices.Backward(fresh[:listed]) { // each alert records its own route, and the worst one's stays
 		m.Route = d.route.Name
 		s.addNotices(now, m, []due{d})

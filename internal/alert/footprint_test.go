@@ -13,7 +13,7 @@ func (w *world) postSized(name string, p alert.Priority, count, length int) {
 	var in alert.Input
 	for i := range count {
 		in.Signals = append(in.Signals, alert.Signal{
-			Subject: alert.Subject{Source: alert.FromPrometheus, Name: name, Key: fmt.Sprint(i)}, Priority: p,
+			Source: alert.FromPrometheus, Name: name, Key: fmt.Sprint(i), Priority: p,
 			Labels: map[string]string{alert.LabelName: name, "id": fmt.Sprint(i)}, Annotations: map[string]string{"text": strings.Repeat("x", length)},
 		})
 	}

@@ -148,11 +148,11 @@ func parentInText(reason, node string) string {
 // sessionInText returns the session that a job alert names in its key, or at the end of its message.
 func sessionInText(s Subject, message string) (id string) {
 	const pointer = "; see futago session show "
-	switch i := strings.LastIndex(message, pointer); {
-	case s.Name == "job-late" && i < 0 || s.Name == "job-waiting":
+	switch _, after, ok := strings.CutLast(message, pointer); {
+	case s.Name == "job-late" && !ok || s.Name == "job-waiting":
 		id, _, _ = strings.Cut(s.Key, "/")
-	case i >= 0:
-		id, _, _ = strings.Cut(message[i+len(pointer):], ";")
+	case ok:
+		id, _, _ = strings.Cut(after, ";")
 	}
 	if strings.HasSuffix(id, "…") { // the message was cut
 		return ""

@@ -104,7 +104,7 @@ func (s Signal) reportsProblem() bool {
 
 // System returns the signal of a built-in alert.
 func System(name, key string, p Priority, f *futago.Fact) Signal {
-	return Signal{Subject: Subject{Source: FromSystem, Name: name, Key: key}, Priority: p}.Saying(f)
+	return Signal{Source: FromSystem, Name: name, Key: key, Priority: p}.Saying(f)
 }
 
 // Saying returns the signal with a fact, and its sentence as the message.

@@ -92,7 +92,7 @@ func TestLabelsOfANodesAlert(t *testing.T) {
 	w := newWorld(t, `routes: [{name: r, channels: db, group_wait: 0s, labels: {team: "db-*", severity: critical, alertname: ping, node: b}}]`)
 	w.play("a=critical b=warning; b=critical > db:b=critical", true)
 	nodes := node.New([]futago.Node{{ID: "n", Variables: map[string]string{"rack": "7", "db_password": "p", "dsn": "postgres://u:secret-word@db/x"}}}, nil)
-	end := alert.Notice{Subject: alert.Subject{Name: "ping", Node: "n"}, Priority: alert.OK, Previous: alert.Warning}
+	end := alert.Notice{Name: "ping", Node: "n", Priority: alert.OK, Previous: alert.Warning}
 	if got := end.AllLabels(nodes); !maps.Equal(got, map[string]string{"alertname": "ping", "node": "n", "rack": "7", "severity": "warning"}) {
 		t.Error(got)
 	}
@@ -163,7 +163,7 @@ func TestTitleHasTheOwnNode(t *testing.T) {
 		{"node=n1,exported_node=w2", "node=n1,exported_node=w2", map[string]string{"node": "n1", "exported_node": "w2"}},
 		{"node=n1,exported_node=w2", "node=n1,exported_node=w2", nil},
 	} {
-		n := alert.Notice{Subject: alert.Subject{Name: "A", Node: "n1", Key: c.key}, Labels: c.labels}
+		n := alert.Notice{Name: "A", Node: "n1", Key: c.key, Labels: c.labels}
 		if n.Title() != "A ["+c.want+"] on n1" {
 			t.Errorf("%s with %v: got %s", c.key, c.labels, n.Title())
 		}

@@ -32,8 +32,8 @@ func storeRandom(t *testing.T, r *rand.Rand, log record.Log) (all []alert.Alert)
 		start := r.IntN(60)
 		decoy := minute(r.IntN(60)).Format(time.RFC3339)
 		a := alert.Alert{
-			ID:       id + 1,
-			Subject:  alert.Subject{Source: oneOf(r, alert.FromRule, alert.FromSystem), Name: oneOf(r, "x", "y"), Node: oneOf(r, "a", "b"), Key: `\","message":"`},
+			ID:     id + 1,
+			Source: oneOf(r, alert.FromRule, alert.FromSystem), Name: oneOf(r, "x", "y"), Node: oneOf(r, "a", "b"), Key: `\","message":"`,
 			Priority: oneOf(r, alert.Warning, alert.Critical),
 			Labels:   map[string]string{"source": "system", "message": "", "at": decoy, "since": decoy, "changed_at": "never"},
 			Since:    minute(start), ChangedAt: minute(start + r.IntN(20)),
@@ -232,7 +232,7 @@ func TestListFollowsTheRevisionOfLiveAlerts(t *testing.T) {
 		priority    alert.Priority
 	}{{"a", "b", alert.Warning}, {"a", "b", alert.Critical}, {"b", "a", alert.Critical}} {
 		b := record.Batch{Step: revision}
-		_ = alert.Live.Put(&b, alert.DocName(1), alert.Alert{ID: 1, Subject: alert.Subject{Node: step.node}, Priority: step.priority})
+		_ = alert.Live.Put(&b, alert.DocName(1), alert.Alert{ID: 1, Node: step.node, Priority: step.priority})
 		if err := log.Write(t.Context(), b); err != nil {
 			t.Fatal(err)
 		}
@@ -283,7 +283,7 @@ func TestListDecodesAnOpenAlertOnce(t *testing.T) {
 		got.Alerts[0].Message = "replaced by the caller"
 	}
 	a := alert.Alert{ID: 1, Priority: alert.Critical, Notified: []alert.Notified{{Channel: "mail", Delivery: 1}}}
-	message := alert.Delivery{Message: alert.Message{Channel: "mail"}}
+	message := alert.Delivery{Channel: "mail"}
 	write(func(b *record.Batch) error { return alert.Live.Put(b, alert.DocName(1), a) })
 	write(func(b *record.Batch) error { return alert.Outbox.Put(b, alert.DocName(1), message) })
 	expect(alert.StateQueued, 1)

@@ -259,7 +259,7 @@ func TestClockSteps(t *testing.T) {
 	for _, step := range []time.Duration{-30 * time.Minute, 48 * time.Hour} {
 		w := newWorld(t, "routes: [{name: r, alerts: ping, channels: [mail, ops], group_wait: 0s, escalate: [{after: 10m, channels: boss}]}]")
 		w.broken = map[string]alert.Attempt{"mail": {Error: "503"}}
-		w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Subject: alert.Subject{Name: "ping", Node: "a"}, Priority: alert.Critical, Expire: time.Hour}}})
+		w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Name: "ping", Node: "a", Priority: alert.Critical, Expire: time.Hour}}})
 		w.play("> ops:a=critical", false)
 		w.now, w.broken = w.now.Add(step), nil
 		w.Shift(step)

@@ -35,7 +35,7 @@ func TestSharesHideNoNewFault(t *testing.T) {
 		w = newWorld(t, atOnce)
 		w.broken = map[string]alert.Attempt{"ops": {Error: "busy", Failure: busy(time.Minute)}}
 		for i := range 900 {
-			w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Subject: alert.Subject{Source: alert.FromRule, Name: "noise", Key: fmt.Sprint(i)}, Priority: alert.Warning}}})
+			w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Source: alert.FromRule, Name: "noise", Key: fmt.Sprint(i), Priority: alert.Warning}}})
 			w.commit()
 		}
 		if failover {
@@ -53,7 +53,7 @@ func TestSharesHideNoNewFault(t *testing.T) {
 
 func (w *world) scrapeIs(p alert.Priority) {
 	w.Accept(w.now, alert.Input{Signals: []alert.Signal{{
-		Subject: alert.Subject{Source: alert.FromMonitor, Name: "node", Node: "gw", Key: ":9100"}, Priority: p,
+		Source: alert.FromMonitor, Name: "node", Node: "gw", Key: ":9100", Priority: p,
 		Target: &alert.Target{Node: "b", Labels: map[string]string{"job": "node"}},
 	}}})
 }
@@ -76,7 +76,7 @@ func TestListedTargetIsSelectedByBothNodes(t *testing.T) {
 
 func TestOpenAlertOfATargetKeepsItsNode(t *testing.T) {
 	w := newWorld(t, atOnce)
-	withoutTarget := alert.Signal{Subject: alert.Subject{Source: alert.FromMonitor, Name: "node", Node: "gw", Key: ":9100"}, Priority: alert.Warning}
+	withoutTarget := alert.Signal{Source: alert.FromMonitor, Name: "node", Node: "gw", Key: ":9100", Priority: alert.Warning}
 	w.Accept(w.now, alert.Input{Signals: []alert.Signal{withoutTarget}})
 	w.step("")
 	for _, s := range []struct {

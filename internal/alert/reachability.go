@@ -49,7 +49,7 @@ func (p *policy) reachabilityChecks(node string) []Check {
 	all := x.checks.Of(p.Nodes, futago.FacilityID(node))
 	p.work += int64(len(all))
 	for _, decides := range []func(Check) bool{
-		func(c Check) bool { return p.marksHostDown(&Alert{Subject: Subject{Name: c.Name, Node: node}}) },
+		func(c Check) bool { return p.marksHostDown(&Alert{Name: c.Name, Node: node}) },
 		func(c Check) bool { return c.Ping },
 		func(c Check) bool { return c.Contacts },
 	} {

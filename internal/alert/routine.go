@@ -138,7 +138,7 @@ func (s *State) routineMessage(now time.Time, channel string) (d Delivery, due b
 	}
 	d.Message = Message{ID: fmt.Sprintf("%s-at-%d", s.nonce, now.UnixMilli()), Status: Firing, Channel: channel, At: now, ValidUntil: now.Add(renewLife)}
 	if t.Heartbeat > 0 {
-		d.Status, d.Alerts = string(Info), []Notice{{Subject: Subject{Source: FromSystem, Name: "heartbeat"}, Priority: Info, Reason: string(Info), Since: now}}
+		d.Status, d.Alerts = string(Info), []Notice{{Source: FromSystem, Name: "heartbeat", Priority: Info, Reason: string(Info), Since: now}}
 		return d, true
 	}
 	if t.RefreshToken {

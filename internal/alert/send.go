@@ -162,9 +162,10 @@ func (p *policy) ripeGroups(list []due, byUrgency bool) (groups [][]due) {
 
 func (s *State) queue(now time.Time, group []due, digest bool) {
 	s.counters.Messages++
-	m := &Delivery{Number: s.counters.Messages, start: now, Message: Message{
+	m := &Delivery{
+		Number: s.counters.Messages, start: now,
 		ID: fmt.Sprintf("%s-%d", s.nonce, s.counters.Messages), Route: group[0].route.Name, Channel: group[0].channel, At: now, Digest: digest,
-	}}
+	}
 	s.addNotices(now, m, group)
 	s.enqueue(m)
 }

@@ -90,7 +90,7 @@ func (w *world) settle() {
 func (w *world) step(words string) string {
 	for word := range strings.FieldsSeq(words) {
 		if node, p, ok := strings.Cut(word, "="); ok {
-			s := alert.Signal{Subject: alert.Subject{Source: alert.FromMonitor, Name: "ping", Node: node}, Priority: alert.Priority(p), NoData: p == "nodata"}
+			s := alert.Signal{Source: alert.FromMonitor, Name: "ping", Node: node, Priority: alert.Priority(p), NoData: p == "nodata"}
 			if p == "confirm" {
 				s.Kind = alert.Confirm
 			}
@@ -105,7 +105,7 @@ func (w *world) step(words string) string {
 		} else if d, err := time.ParseDuration(word); err == nil {
 			w.now = w.now.Add(d)
 		} else {
-			w.Operate(w.now, alert.Request{ID: word + w.now.String(), By: "admin", Operation: alert.Operation{Action: word, IDs: []uint64{1}, For: futago.Duration(time.Hour)}})
+			w.Operate(w.now, alert.Request{ID: word + w.now.String(), By: "admin", Action: word, IDs: []uint64{1}, For: futago.Duration(time.Hour)})
 		}
 	}
 	w.settle()
@@ -264,7 +264,7 @@ func TestJobSignals(t *testing.T) {
 	w := newWorld(t, "routes: [{name: r, channels: ops, group_wait: 0s, units: 'night*'}]")
 	for _, key := range []string{"nightly/dump", "nightly/dump", "daily"} {
 		w.Accept(w.now, alert.Input{Signals: []alert.Signal{{
-			Subject: alert.Subject{Source: alert.FromSystem, Name: "job-failed", Key: key}, Priority: alert.Critical,
+			Source: alert.FromSystem, Name: "job-failed", Key: key, Priority: alert.Critical,
 			Kind: alert.Again, Detail: strings.Repeat("line\n", 2000) + "the end",
 		}}})
 		w.settle()
@@ -295,7 +295,7 @@ func TestOccurrencesBeyondTheLimitAreCounted(t *testing.T) {
 func TestTextIsNotState(t *testing.T) {
 	w := newWorld(t, atOnce)
 	signal := func(p alert.Priority, text string) {
-		w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Subject: alert.Subject{Source: alert.FromRule}, Priority: p, Message: text}}})
+		w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Source: alert.FromRule, Priority: p, Message: text}}})
 		w.step("")
 	}
 	for range 6 {
@@ -340,7 +340,7 @@ func TestStorm(t *testing.T) {
 	for _, p := range []alert.Priority{alert.Critical, alert.OK} {
 		var in alert.Input
 		for i := range alerts {
-			in.Signals = append(in.Signals, alert.Signal{Subject: alert.Subject{Key: fmt.Sprint(i)}, Priority: p, Message: strings.Repeat("<\xff", 1000)})
+			in.Signals = append(in.Signals, alert.Signal{Key: fmt.Sprint(i), Priority: p, Message: strings.Repeat("<\xff", 1000)})
 			if len(in.Signals) == alert.MaxSignals {
 				w.Accept(w.now, in)
 				w.commit()

@@ -9,7 +9,7 @@ import (
 const jobsOnly = "routes: [{name: r, alerts: 'job-*', priorities: [info, critical], channels: ops, group_wait: 0s}]"
 
 func (w *world) job(name string, p alert.Priority) {
-	w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Subject: alert.Subject{Source: alert.FromSystem, Name: name, Key: "load"}, Priority: p}}})
+	w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Source: alert.FromSystem, Name: name, Key: "load", Priority: p}}})
 }
 
 func TestJobMessagesKeepTheirOrderInAnOutage(t *testing.T) {

@@ -124,7 +124,7 @@ func TestChannelsLearnWhoTookAnAlert(t *testing.T) {
 		w.config.Traits = map[string]alert.Traits{"chat": {}, "phone": {Acknowledges: true}, "fix": {Job: true}}
 		w.step("a=critical")
 		w.step("30s")
-		w.Operate(w.now, alert.Request{ID: "1", By: "ann", ByLink: byLink, Operation: alert.Operation{Action: alert.ActionAck, IDs: []uint64{1}}})
+		w.Operate(w.now, alert.Request{ID: "1", By: "ann", ByLink: byLink, Action: alert.ActionAck, IDs: []uint64{1}})
 		got := w.names("")
 		w.failover()
 		if later := w.names("1h"); got != want || later != "" {

@@ -17,7 +17,7 @@ var workStart = time.Date(2027, 1, 4, 8, 0, 0, 0, time.UTC)
 func nodeID(i int) futago.FacilityID { return futago.FacilityID(fmt.Sprint("n", i)) }
 
 func down(i int) Signal {
-	return Signal{Subject: Subject{Source: FromMonitor, Name: "ping", Node: string(nodeID(i))}, Priority: Critical}
+	return Signal{Source: FromMonitor, Name: "ping", Node: string(nodeID(i)), Priority: Critical}
 }
 
 // outage is a state with an alert on each of n nodes.
@@ -56,9 +56,9 @@ func atLimits() *Config {
 			d.On = append(d.On, nodeID(child))
 		}
 		c.Dependencies = append(c.Dependencies, d)
-		c.Silences = append(c.Silences, Silence{Selector: Selector{On: []futago.FacilityID{nodeID(5000 + i)}}})
+		c.Silences = append(c.Silences, Silence{On: []futago.FacilityID{nodeID(5000 + i)}})
 		if i < 499 {
-			c.Routes = append(c.Routes, Route{Name: d.Name, Selector: Selector{Alerts: []string{d.Name + "*"}}})
+			c.Routes = append(c.Routes, Route{Name: d.Name, Alerts: []string{d.Name + "*"}})
 		}
 	}
 	return c
@@ -86,7 +86,7 @@ func TestSweepFollowsWhatChanged(t *testing.T) {
 func TestCostlySweepYieldsToNewAlerts(t *testing.T) {
 	c := &Config{}
 	s := outage(t, 200, c)
-	c = &Config{Nodes: c.Nodes, Silences: slices.Repeat([]Silence{{Selector: Selector{Keys: slices.Repeat([]string{"k"}, 50)}}}, 2000)}
+	c = &Config{Nodes: c.Nodes, Silences: slices.Repeat([]Silence{{Keys: slices.Repeat([]string{"k"}, 50)}}, 2000)}
 	c.Silences[1999] = Silence{Name: "all"}
 	if work := sweep(s, c); work > maxSweepWork*11/10 || len(s.sweep) == 0 {
 		t.Fatalf("a sweep makes %d comparisons and leaves %d alerts", work, len(s.sweep))

@@ -19,7 +19,7 @@ func TestStatusReportsUnknownGroups(t *testing.T) {
 		"group web: the status of its hosts is unknown: timeout": {problem: groupfact.HostsUnknown.New(fact.Sentence("timeout"))},
 	} {
 		var st futago.ClusterStatus
-		describeGroups(&st, []futago.GroupStatus{{Group: futago.Group{Name: "web"}, Problem: fact.Text(c.problem), ProblemFact: c.problem}}, nil, c.err)
+		describeGroups(&st, []futago.GroupStatus{{Name: "web", Problem: fact.Text(c.problem), ProblemFact: c.problem}}, nil, c.err)
 		if st.GroupsUnknown != want {
 			t.Errorf("%q, want %q", st.GroupsUnknown, want)
 		}

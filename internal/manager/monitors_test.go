@@ -174,8 +174,8 @@ func TestMonitors_Agent(t *testing.T) {
 	s.must(err)
 	defer up.Close()
 	report := monitoring.Report{Entries: []monitoring.Entry{
-		{Position: monitoring.Position{Stream: "s", Number: 1}, Monitor: "app", Node: "n1", Line: &monitoring.Line{Text: "repeated"}},
-		{Position: monitoring.Position{Stream: "s", Number: 2}, Monitor: "app", Node: "n2", Line: &monitoring.Line{Text: "foreign"}},
+		{Stream: "s", Number: 1, Monitor: "app", Node: "n1", Line: &monitoring.Line{Text: "repeated"}},
+		{Stream: "s", Number: 2, Monitor: "app", Node: "n2", Line: &monitoring.Line{Text: "foreign"}},
 	}}
 	write("3.log", "drained\n")
 	s.awaitReply(at, events, `"drained"`)

@@ -131,7 +131,7 @@ func TestMetricHistory_LateReport(t *testing.T) {
 	var report monitoring.Report
 	for i := range 10 {
 		report.Entries = append(report.Entries, monitoring.Entry{
-			Position: monitoring.Position{Stream: "s", Number: uint64(i + 1)}, Monitor: "memory", Node: "n1", Revision: plan.Assignments[0].Revision,
+			Stream: "s", Number: uint64(i + 1), Monitor: "memory", Node: "n1", Revision: plan.Assignments[0].Revision,
 			At: time.Now().Add(time.Duration(i-200) * time.Minute), Result: monitoring.Result{monitoring.Item{}.With("used_percent", 33.3333)},
 		})
 	}

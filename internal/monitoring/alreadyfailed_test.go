@@ -20,7 +20,7 @@ func TestIncludeSelectsUnitsThatHadAlreadyFailed(t *testing.T) {
 		"the item is excluded": {include: "^backup", exclude: "^already-failed$", want: "||"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := monitoring.NewPolicy(&monitoring.Monitor{Check: monitoring.Check{SystemdUnits: &monitoring.NoOptions{}}, Include: c.include, Exclude: c.exclude})
+			p := monitoring.NewPolicy(&monitoring.Monitor{SystemdUnits: &monitoring.NoOptions{}, Include: c.include, Exclude: c.exclude})
 			var s monitoring.State
 			var got []string
 			for _, r := range []monitoring.Result{both, booting, repaired} {

@@ -60,11 +60,9 @@ const RedisAccount = "redis"
 
 // Credentials declares the kind.
 var Credentials = resource.Declare(resource.Declaration[Credential]{
-	Info: resource.Info{
-		Name: "credential", Plural: "credentials", Class: "credential", Write: futago.RoleOperator, Limit: 1000,
-		Doc:     "A credential is a sealed SNMP community, or a user for SNMP, SQL, Redis, WinRM or SSH, that nodes, scopes and discoveries name.",
-		Example: "name: campus\nsnmp: {community: s3cret}",
-	},
+	Name: "credential", Plural: "credentials", Class: "credential", Write: futago.RoleOperator, Limit: 1000,
+	Doc:      "A credential is a sealed SNMP community, or a user for SNMP, SQL, Redis, WinRM or SSH, that nodes, scopes and discoveries name.",
+	Example:  "name: campus\nsnmp: {community: s3cret}",
 	Validate: (*Credential).validate,
 	Columns:  []string{"for", "description"},
 	Row: func(c *Credential) []string {

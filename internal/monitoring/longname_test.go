@@ -37,7 +37,7 @@ func TestLongNameKeepsItsAlertWhileTheCheckFails(t *testing.T) {
 	p := monitoring.NewPolicy(monitoringtest.Parse(t, "command: {run: [x]}, include: orders$"))
 	r := monitoring.Result{{Key: strings.Repeat("x", 300) + "orders", Outcome: monitoring.Failed}}.Bounded()
 	var observed, adopted monitoring.State
-	adopted.Adopt(p, &alert.Alert{Subject: alert.Subject{Key: r[0].Key}, Priority: alert.Critical})
+	adopted.Adopt(p, &alert.Alert{Key: r[0].Key, Priority: alert.Critical})
 	observed.Observe(p, r)
 	for _, s := range []*monitoring.State{&observed, &adopted} {
 		if changes := s.Observe(p, monitoring.Unknown("timeout")); len(s.Open()) != 2 {

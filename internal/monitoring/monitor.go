@@ -125,11 +125,9 @@ func (m *Monitor) Validate() error {
 
 // Monitors declares monitors. They can run commands on agents.
 var Monitors = resource.Declare(resource.Declaration[Monitor]{
-	Info: resource.Info{
-		Name: "monitor", Plural: "monitors", Class: "monitor", Write: futago.RoleOperator, Alias: resource.ClassAlert,
-		Doc:     "A monitor runs one check at an interval on a node or on each node of a scope.",
-		Example: "name: shop\non: web1\nevery: 30s\nhttp: {url: \"http://{{node.address}}/\"}\nthresholds:\n  latency_ms: {warning: 500, critical: 2000}",
-	},
+	Name: "monitor", Plural: "monitors", Class: "monitor", Write: futago.RoleOperator, Alias: resource.ClassAlert,
+	Doc:         "A monitor runs one check at an interval on a node or on each node of a scope.",
+	Example:     "name: shop\non: web1\nevery: 30s\nhttp: {url: \"http://{{node.address}}/\"}\nthresholds:\n  latency_ms: {warning: 500, critical: 2000}",
 	Infer:       func(m *Monitor) { m.InferDirections() },
 	Validate:    (*Monitor).Validate,
 	Complete:    func(next, old *Monitor, _ string) { next.From = origin.Settle(next.Name, next.From, old.From) },

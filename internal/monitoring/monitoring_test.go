@@ -160,7 +160,7 @@ func TestSecondMetricReachesTheAlert(t *testing.T) {
 		t.Fatalf("got %+v", changes)
 	}
 	s = new(monitoring.State)
-	s.Adopt(p, &alert.Alert{Subject: alert.Subject{Concern: changes[0].Concern}, Priority: changes[0].Priority, Exceeded: changes[0].Exceeded})
+	s.Adopt(p, &alert.Alert{Concern: changes[0].Concern, Priority: changes[0].Priority, Exceeded: changes[0].Exceeded})
 	if got := see(0, 75); len(got) != 1 || got[0].Priority != alert.Warning {
 		t.Errorf("b has not recovered, but the new leader signals %+v", got)
 	}

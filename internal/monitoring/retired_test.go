@@ -8,7 +8,7 @@ import (
 )
 
 func TestResolvedContainerStaysQuietUntilItsNextFault(t *testing.T) {
-	p := monitoring.NewPolicy(&monitoring.Monitor{Check: monitoring.Check{Containers: &monitoring.Containers{}}})
+	p := monitoring.NewPolicy(&monitoring.Monitor{Containers: &monitoring.Containers{}})
 	s := new(monitoring.State)
 	raises := func(r monitoring.Result) bool {
 		for _, v := range s.Observe(p, r) {

@@ -39,7 +39,7 @@ func TestUnmounted(t *testing.T) {
 				s.Reconcile(func(string, alert.Concern) bool { return false })
 				continue
 			case "adopt":
-				s.Adopt(p, &alert.Alert{Subject: alert.Subject{Key: "/d", Concern: alert.Failure}, Priority: alert.Warning})
+				s.Adopt(p, &alert.Alert{Key: "/d", Concern: alert.Failure, Priority: alert.Warning})
 				continue
 			case "mount", "read-only", "directory":
 				r = monitoring.Result{{Key: "/d", MountPoint: new(step != "directory"), ReadOnly: step == "read-only"}}

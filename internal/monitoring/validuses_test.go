@@ -15,7 +15,7 @@ func TestRememberedUseIsValidatedAgain(t *testing.T) {
 		{"the same invalid values", func(m *Monitor) { m.Uses[0].Values["every"] = "1ms" }, false},
 		{"other check", func(m *Monitor) { m.Check = Check{Memory: &NoOptions{}} }, false},
 	} {
-		m := Monitor{Name: "m", On: "linux", Check: Check{CPU: &NoOptions{}}}
+		m := Monitor{Name: "m", On: "linux", CPU: &NoOptions{}}
 		m.Uses = []NodeUse{{Node: "n1", Values: map[string]string{"every": "5m", "thresholds.load_per_cpu.warning": "2"}}}
 		c.change(&m)
 		if err := m.Validate(); (err == nil) != c.valid {

@@ -20,7 +20,7 @@ type thing struct {
 }
 
 var things = resource.Declare(resource.Declaration[thing]{
-	Info: resource.Info{Name: "thing", Plural: "things", Class: "thing", Limit: 3},
+	Name: "thing", Plural: "things", Class: "thing", Limit: 3,
 	Validate: func(v *thing) error {
 		if strings.Contains(string(v.Headers["key"]), "*") {
 			return errors.New("headers: has a star")

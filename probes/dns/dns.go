@@ -44,7 +44,7 @@ func (p Probe) Query(ctx context.Context) (answers []string, _ error) {
 	p.Type = cmp.Or(p.Type, "A")
 	name, errName := dnsmessage.NewName(strings.TrimSuffix(p.Name, ".") + ".")
 	m := dnsmessage.Message{
-		Header:    dnsmessage.Header{ID: uint16(rand.Uint32()), RecursionDesired: true},
+		ID: uint16(rand.Uint32()), RecursionDesired: true,
 		Questions: []dnsmessage.Question{{Name: name, Type: types[p.Type], Class: dnsmessage.ClassINET}},
 	}
 	query, err := m.Pack()

@@ -45,7 +45,7 @@ type Response struct {
 
 // Exchange is Look with a custom request. It returns what it received, also with an error.
 func (p Probe) Exchange(ctx context.Context, r Request) (Response, error) {
-	c := call{Request: r, Options: webpage.Options{TLS: legacytls.Config(p.Insecure)}}
+	c := call{Request: r, TLS: legacytls.Config(p.Insecure)}
 	c.TLS.RootCAs = r.Roots
 	err := p.exchange(ctx, &c)
 	return c.Response, err

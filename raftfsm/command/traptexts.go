@@ -12,7 +12,7 @@ func AppendTrapTexts(dst, b []byte) []byte {
 	if len(b) == 0 || b[0] != trapVersion {
 		return append(dst, b...)
 	}
-	r := trapReader{reader: reader{b: b, pos: 1}, all: unsafe.String(unsafe.SliceData(b), len(b))}
+	r := trapReader{b: b, pos: 1, all: unsafe.String(unsafe.SliceData(b), len(b))}
 	flags := r.byte()
 	r.bytes(kindTransportSeverity)
 	r.addr()

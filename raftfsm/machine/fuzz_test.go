@@ -27,7 +27,7 @@ func fuzzLogs(f *testing.F, check func(rt *rapid.T, log []Entry, a, b *member)) 
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		rapid.MakeFuzz(func(rt *rapid.T) {
-			g := &generator{testLog: testLog{t: rt}, rt: rt, nodes: 1}
+			g := &generator{t: rt, rt: rt, nodes: 1}
 			g.devices = [2]*device{{member: futago.MemberA, now: 1e12}, {member: futago.MemberB, now: 1e12}}
 			g.site()
 			raiseAt := g.draw("raise", 0, 30)

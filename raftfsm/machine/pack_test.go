@@ -78,7 +78,7 @@ func TestPack_RefusesOtherTypes(t *testing.T) {
 func TestPack_Random(t *testing.T) {
 	tier.Long(t)
 	rapid.Check(t, func(rt *rapid.T) {
-		g := &generator{testLog: testLog{t: rt}, rt: rt}
+		g := &generator{t: rt, rt: rt}
 		g.devices = [2]*device{{member: futago.MemberA, now: 1e12}, {member: futago.MemberB, now: 1e12}}
 		g.site()
 		g.nodes = 1

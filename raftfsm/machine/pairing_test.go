@@ -39,7 +39,7 @@ type deliveryLog struct {
 }
 
 func newDeliveryLog(t tester) *deliveryLog {
-	return &deliveryLog{testLog: testLog{t: t}, sources: [...]netip.Addr{source, source}}
+	return &deliveryLog{t: t, sources: [...]netip.Addr{source, source}}
 }
 
 func (l *deliveryLog) raise() Entry {

@@ -57,7 +57,7 @@ func (s *wideSite) drain() {
 }
 
 func (s *wideSite) startJobs(n int, on string) {
-	u := futago.JobUnit{Job: futago.Job{ID: "u"}}
+	u := futago.JobUnit{ID: "u"}
 	for i := range n {
 		u.Jobs = append(u.Jobs, futago.Job{ID: futago.JobID(fmt.Sprint("j", i)), On: on, Run: &futago.JobCommand{Command: "echo {{node.id}}"}})
 	}

@@ -141,7 +141,7 @@ func (r *runtime) emit(actions ...string) {
 // create replaces the container. Swarm keeps the earlier ones.
 func (r *runtime) create() {
 	r.created++
-	r.app = &box{listed: listed{ID: fmt.Sprint("id", r.created), Names: []string{"/app"}, Created: r.created}}
+	r.app = &box{ID: fmt.Sprint("id", r.created), Names: []string{"/app"}, Created: r.created}
 	r.app.container.State.Status = "created"
 	if r.swarm {
 		r.app.Labels.Task, r.app.Names = r.app.ID, []string{"/app." + r.app.ID}

@@ -42,7 +42,7 @@ func TestSetup(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	role := lb.Role{Target: lb.Target{Server: l.Host("a").AddrPort(80)}, Address: vip, Forwarding: futago.ForwardDR}
+	role := lb.Role{Server: l.Host("a").AddrPort(80), Address: vip, Forwarding: futago.ForwardDR}
 	step("a", &lb.Plan{Roles: []lb.Role{role}}, "[] 0 2")
 	role.Setup = true
 	step("a", &lb.Plan{Roles: []lb.Role{role, role}}, "[lo] 1 2")

@@ -35,7 +35,7 @@ func programOf(proc string) (string, error) {
 
 func findInstallation(ctx context.Context, id process.ID) (_ *installation, err error) {
 	proc := fmt.Sprint("/proc/", id.PID)
-	i := &installation{image: proc + "/exe", plainProcess: plainProcess{args: procList(proc, "cmdline"), env: procList(proc, "environ")}}
+	i := &installation{image: proc + "/exe", args: procList(proc, "cmdline"), env: procList(proc, "environ")}
 	if i.program, err = programOf(proc); err != nil {
 		return nil, err
 	}

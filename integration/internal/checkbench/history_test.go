@@ -77,7 +77,7 @@ func (h *history) alerts() {
 	count := h.each(alertsOfNode, siteDays, func(id uint64, at time.Time, node string) {
 		end := at.Add(10 * time.Minute)
 		h.put(string(alert.Archive), alert.DocName(id), alert.Alert{
-			ID: id, Subject: alert.Subject{Source: alert.FromMonitor, Name: fmt.Sprint("m", id%checksOfNode), Node: node},
+			ID: id, Source: alert.FromMonitor, Name: fmt.Sprint("m", id%checksOfNode), Node: node,
 			Priority: alert.OK, Message: "healthy: latency_ms=0.4", Count: 1, Since: at, ChangedAt: end, Ending: "resolved",
 			Problem: &alert.Problem{Priority: alert.Critical, Message: message},
 			History: []alert.Entry{

@@ -199,13 +199,13 @@ func (in *inside) run(args []string) (string, error) {
 		}
 		in.held = nil
 	case "blackhole": // retransmits into a dummy interface, and then takes it down
-		link := &netlink.Dummy{LinkAttrs: netlink.LinkAttrs{Name: "hole"}}
+		link := &netlink.Dummy{Name: "hole"}
 		if err := cmp.Or(netlink.LinkAdd(link), configure(link, "192.0.2.1/24")); err != nil {
 			return "", err
 		}
 		go func() { _, _ = net.DialTimeout("tcp", "192.0.2.2:9", 20*time.Second) }() //nolint:noctx // it has a timeout
 	case "link-down":
-		return "", netlink.LinkSetDown(&netlink.Dummy{LinkAttrs: netlink.LinkAttrs{Name: arg}})
+		return "", netlink.LinkSetDown(&netlink.Dummy{Name: arg})
 	default:
 		return "", errors.New("unknown command")
 	}

@@ -47,11 +47,9 @@ type GroupRole struct {
 
 // Providers declares the kind.
 var Providers = resource.Declare(resource.Declaration[Provider]{
-	Info: resource.Info{
-		Name: "oidc", Plural: "oidc-providers", Class: access.ClassProvider, Write: futago.RoleAdmin, Limit: 1,
-		Doc:     "The OpenID Connect provider for single sign-on. A cluster has at most one.",
-		Example: "name: sso\nissuer: https://login.example.com\nclient_id: futago\nclient_secret: secret\ngroups:\n- {name: ops, role: operator}",
-	},
+	Name: "oidc", Plural: "oidc-providers", Class: access.ClassProvider, Write: futago.RoleAdmin, Limit: 1,
+	Doc:      "The OpenID Connect provider for single sign-on. A cluster has at most one.",
+	Example:  "name: sso\nissuer: https://login.example.com\nclient_id: futago\nclient_secret: secret\ngroups:\n- {name: ops, role: operator}",
 	Validate: (*Provider).validate,
 	Check: func(ctx context.Context, r record.Reader, _, next *Provider) error {
 		if next == nil {

@@ -21,7 +21,7 @@ func TestListIsWrittenWhileItIsRead(t *testing.T) {
 			t.Errorf("page %d has the label %v, and follows %d bytes", read, q.Label, out.Len())
 		}
 		for i := range futago.MaxPage { // the first repeats the last of the previous page
-			page.Alerts = append(page.Alerts, alert.Alert{ID: uint64(read*(futago.MaxPage-1) + i), Subject: alert.Subject{Name: "Disk"}})
+			page.Alerts = append(page.Alerts, alert.Alert{ID: uint64(read*(futago.MaxPage-1) + i), Name: "Disk"})
 		}
 		read++
 		page.Next = uint64(pages - read)

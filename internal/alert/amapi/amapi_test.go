@@ -60,7 +60,7 @@ func TestSilenceRoundTrip(t *testing.T) {
 	}
 
 	// Sending it back without its scope would widen it.
-	s = alert.Silence{Name: "s", Until: now.Add(time.Hour), Selector: alert.Selector{On: []futago.FacilityID{"WEB"}, Labels: alert.Matchers{"a": "b"}}}
+	s = alert.Silence{Name: "s", Until: now.Add(time.Hour), On: []futago.FacilityID{"WEB"}, Labels: alert.Matchers{"a": "b"}}
 	scoped := amapi.SilenceOf(&s, now)
 	everything := amapi.Silence{EndsAt: s.Until, Matchers: []amapi.Matcher{{Name: "a", Value: ".*", IsRegex: true}}}
 	for _, refused := range []amapi.Silence{scoped, everything} {

@@ -37,7 +37,7 @@ func (s *State) Raisers(set *Set) map[uint64][]alert.Subject {
 func (s *State) RecallSender(subject alert.Subject, t *futago.Trap) {
 	c := s.course(subject)
 	c.newest[0].origin = originOf(t)
-	s.notePlace(&Hit{Signal: alert.Signal{Subject: subject}, origin: c.newest[0].origin})
+	s.notePlace(&Hit{Subject: subject, origin: c.newest[0].origin})
 }
 
 // Unordered reports whether a hit has the same effect at any place in the order, and so needs no recall.

@@ -24,7 +24,7 @@ const (
 type refusal struct{ refused, accepted time.Time }
 
 func refusalOf(node futago.FacilityID) alert.Signal {
-	return alert.Signal{Subject: alert.Subject{Source: alert.FromSystem, Name: trapsRefused, Node: string(node)}}
+	return alert.Signal{Source: alert.FromSystem, Name: trapsRefused, Node: string(node)}
 }
 
 // WatchRefusals raises the alert of a registered device whose traps are refused. It needs no rule.

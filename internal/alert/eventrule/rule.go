@@ -76,11 +76,9 @@ const (
 
 // Rules declares event rules.
 var Rules = resource.Declare(resource.Declaration[Rule]{
-	Info: resource.Info{
-		Name: "rule", Plural: "rules", Class: "event rule", Write: futago.RoleOperator, Limit: 5000, Alias: resource.ClassAlert,
-		Doc:     "An event rule raises and clears alerts from syslog messages, traps and log lines.",
-		Example: "name: link\npriority: critical\nevent: {trap: linkDown}\nclear: {trap: linkUp}",
-	},
+	Name: "rule", Plural: "rules", Class: "event rule", Write: futago.RoleOperator, Limit: 5000, Alias: resource.ClassAlert,
+	Doc:     "An event rule raises and clears alerts from syslog messages, traps and log lines.",
+	Example: "name: link\npriority: critical\nevent: {trap: linkDown}\nclear: {trap: linkUp}",
 	Validate: func(r *Rule) error {
 		_, err := compile(*r)
 		return err

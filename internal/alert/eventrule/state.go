@@ -97,7 +97,7 @@ func Load(ctx context.Context, r record.Reader) (*State, error) {
 			s.Loaded = append(s.Loaded, alert.Signal{Subject: a.Subject, Priority: a.Priority, Condition: a.Condition, Onset: a.EventAt})
 		}
 		c := s.course(a.Subject)
-		c.effective = mark{standing: standing{event: a.Event}, priority: a.Priority, ownHost: a.OwnHost, sender: a.Origin, unread: true}
+		c.effective = mark{event: a.Event, priority: a.Priority, ownHost: a.OwnHost, sender: a.Origin, unread: true}
 		c.effective.message = a.Message[:min(len(a.Message), maxRemembered)]
 		c.newest = []mark{c.effective}
 	})
@@ -221,7 +221,7 @@ func (s *State) edit(subject alert.Subject) *tally {
 		t := &tally{Subject: subject}
 		if len(s.tallies) >= maxTallies {
 			s.emit(alert.Signal{
-				Subject: alert.Subject{Source: alert.FromSystem, Name: "too-many-rule-keys"}, Priority: alert.Warning, Expire: time.Hour,
+				Source: alert.FromSystem, Name: "too-many-rule-keys", Priority: alert.Warning, Expire: time.Hour,
 				Message: fmt.Sprintf("rules track %d nodes and keys, so %s is not tracked", maxTallies, subject.Title()),
 			})
 			return t

@@ -106,7 +106,7 @@ func (t *Trial) Add(o Occurrence) {
 func (t *Trial) match(s *Set, o Occurrence) []Hit {
 	hits := s.Match(o, &t.allowance)
 	for _, name := range t.allowance.TakeSkipped() {
-		t.found(alert.Signal{Subject: alert.Subject{Source: alert.FromRule, Name: name}, Event: o.Event, Message: "the pattern takes too long for this event"}, o.At, "skipped")
+		t.found(alert.Signal{Source: alert.FromRule, Name: name, Event: o.Event, Message: "the pattern takes too long for this event"}, o.At, "skipped")
 	}
 	return hits
 }

@@ -124,11 +124,9 @@ const maxChannels = 200
 
 // Channels declares channels. A command runs on the managers, so only admins may set one.
 var Channels = resource.Declare(resource.Declaration[Channel]{
-	Info: resource.Info{
-		Name: "channel", Plural: "channels", Class: alert.ClassChannel, Write: futago.RoleOperator, AdminField: "command", Limit: maxChannels,
-		Doc:     "A channel is a destination of notifications. Only admins may set a command.",
-		Example: "name: ops\nmail:\n  servers: [mail.example.com:587]\n  from: futago@example.com\n  to: [ops@example.com]",
-	},
+	Name: "channel", Plural: "channels", Class: alert.ClassChannel, Write: futago.RoleOperator, AdminField: "command", Limit: maxChannels,
+	Doc:      "A channel is a destination of notifications. Only admins may set a command.",
+	Example:  "name: ops\nmail:\n  servers: [mail.example.com:587]\n  from: futago@example.com\n  to: [ops@example.com]",
 	Validate: (*Channel).validate,
 	Complete: func(next, old *Channel, _ string) {
 		next.LinkSerial = ""
@@ -165,7 +163,7 @@ type Failure struct {
 
 // refusedContent is the failure of a message that cannot be worded, or whose values are invalid.
 func refusedContent(err error) *Failure {
-	return &Failure{Err: err, Failure: neighbour.Failure{Verdict: neighbour.Refused}}
+	return &Failure{Err: err, Verdict: neighbour.Refused}
 }
 
 func (f *Failure) Error() string { return f.Err.Error() }
@@ -249,7 +247,7 @@ func (s *Sender) Test(ctx context.Context, c *Channel, link string) error {
 func sample(channel string) alert.Message {
 	now, test := time.Now().UTC(), alertfact.Test.New()
 	return alert.Message{ID: "test-" + rand.Text(), Status: alert.Firing, Channel: channel, At: now, Alerts: []alert.Notice{{
-		Subject: alert.Subject{Source: alert.FromSystem, Name: "test", Key: channel}, Priority: alert.Warning, Since: now, Reason: "new",
+		Source: alert.FromSystem, Name: "test", Key: channel, Priority: alert.Warning, Since: now, Reason: "new",
 		Message: fact.Text(test), Fact: test,
 	}}}
 }

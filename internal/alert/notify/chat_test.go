@@ -18,7 +18,7 @@ func TestChatNamesOrCountsEveryAlert(t *testing.T) {
 		server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { posts <- string(must(io.ReadAll(r.Body))) }))
 		var m alert.Message
 		for i := range alerts {
-			m.Alerts = append(m.Alerts, alert.Notice{ID: uint64(i + 1), Subject: alert.Subject{Name: fmt.Sprint("check", i)}, Priority: alert.Critical, Message: strings.Repeat("x", 500)})
+			m.Alerts = append(m.Alerts, alert.Notice{ID: uint64(i + 1), Name: fmt.Sprint("check", i), Priority: alert.Critical, Message: strings.Repeat("x", 500)})
 		}
 		err := new(Sender).Send(t.Context(), channel(t, "{webhook: {preset: slack, url: '"+server.URL+"'}}"), m)
 		server.Close()

@@ -22,7 +22,7 @@ func TestChannelKeepsItsConnection(t *testing.T) {
 	}
 	receiver.Start()
 	defer receiver.Close()
-	channel := &notify.Channel{Name: "ops", Webhook: &notify.Webhook{Endpoint: notify.Endpoint{URL: resource.Secret(receiver.URL)}}}
+	channel := &notify.Channel{Name: "ops", Webhook: &notify.Webhook{URL: resource.Secret(receiver.URL)}}
 	var sender notify.Sender
 	for range 100 {
 		if err := sender.Send(t.Context(), channel, alert.Message{ID: "1", Alerts: []alert.Notice{{}}}); err != nil {

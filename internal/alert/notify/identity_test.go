@@ -9,7 +9,7 @@ import (
 
 func TestVariablesReplaceNoLabelOfAlertmanager(t *testing.T) {
 	n := alert.Notice{
-		Subject:    alert.Subject{Source: alert.FromMonitor, Name: "ping", Node: "sw1"},
+		Source: alert.FromMonitor, Name: "ping", Node: "sw1",
 		MoreLabels: map[string]string{"site": "osaka", "rack.row": "7", "severity": "low"},
 	}
 	want := map[string]string{"alertname": "ping", "instance": "sw1", "key": "", "source": "monitor", "severity": "critical", "site": "osaka", "rack_row": "7"}
@@ -20,7 +20,7 @@ func TestVariablesReplaceNoLabelOfAlertmanager(t *testing.T) {
 }
 
 func TestRelayedHostsHaveTheirOwnIncidents(t *testing.T) {
-	alpha := alert.Notice{Subject: alert.Subject{Source: alert.FromRule, Name: "raid", Node: "loghost", Host: "alpha"}}
+	alpha := alert.Notice{Source: alert.FromRule, Name: "raid", Node: "loghost", Host: "alpha"}
 	beta := alpha
 	beta.Host = "beta"
 	if dedupKey(alpha.Subject) == dedupKey(beta.Subject) || maps.Equal(amLabels(alpha, alert.Warning), amLabels(beta, alert.Warning)) {

@@ -23,7 +23,7 @@ func TestJapaneseMessageIsJapaneseThroughout(t *testing.T) {
 		{alert.FromRule, "try again", nil, "try again"},
 		{alert.FromSystem, "try again", nil, "もう一度お試しください"},
 	} {
-		notice := alert.Notice{Subject: alert.Subject{Source: c.source, Name: "n"}, Priority: alert.Warning, Message: c.message, Fact: c.f}
+		notice := alert.Notice{Source: c.source, Name: "n", Priority: alert.Warning, Message: c.message, Fact: c.f}
 		l := must((&Channel{Language: "ja"}).compose(alert.Message{Alerts: []alert.Notice{notice}}))
 		if !strings.Contains(l.Text, "\n"+c.want+"\n") || l.Alerts[0].Message != c.message {
 			t.Errorf("got %q and the data %q, want %q and %q", l.Text, l.Alerts[0].Message, c.want, c.message)

@@ -18,11 +18,9 @@ import (
 func recovery() alert.Message {
 	since := time.Date(2027, 1, 4, 8, 0, 0, 0, time.UTC)
 	return alert.Message{ID: "m-2", Status: alert.Resolved, At: since.Add(2 * time.Hour), Alerts: []alert.Notice{{
-		ID: 12, Subject: alert.Subject{Source: alert.FromMonitor, Name: "disk", Node: "db1", Key: "/var"}, Priority: alert.OK, Previous: alert.Critical,
+		ID: 12, Source: alert.FromMonitor, Name: "disk", Node: "db1", Key: "/var", Priority: alert.OK, Previous: alert.Critical,
 		Message: "used_percent is 40%", Since: since, EndedAt: since.Add(95 * time.Minute), Reason: alert.Resolved,
-		Context: alert.Context{
-			Link: "https://futago.example/alerts/12", NodeName: "Orders", Address: "192.0.2.5", Description: "Data disk", Runbook: "https://wiki.example/disk", FirstMessage: "m-1",
-		},
+		Link: "https://futago.example/alerts/12", NodeName: "Orders", Address: "192.0.2.5", Description: "Data disk", Runbook: "https://wiki.example/disk", FirstMessage: "m-1",
 	}}}
 }
 
@@ -69,7 +67,7 @@ func TestRepeatHasItsOwnTime(t *testing.T) {
 
 func TestSubjectOfMixedMessage(t *testing.T) {
 	notice := func(name string, p alert.Priority) alert.Notice {
-		return alert.Notice{Subject: alert.Subject{Name: name}, Priority: p}
+		return alert.Notice{Name: name, Priority: p}
 	}
 	over, ok := notice("over", alert.Critical), notice("ok", alert.OK)
 	over.EndedAt = recovery().Alerts[0].EndedAt

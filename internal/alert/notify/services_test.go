@@ -55,7 +55,7 @@ func sendToService(t *testing.T, preset string, notices ...alert.Notice) (posts 
 func TestServicesKeepDeviceTextInert(t *testing.T) {
 	const link = "https://[2001:db8::1]:8443/alerts/1"
 	n := alert.Notice{
-		ID: 1, Subject: alert.Subject{Name: "link"}, Priority: alert.Critical,
+		ID: 1, Name: "link", Priority: alert.Critical,
 		Message: "down\n```\n</pre> [/code] [toall] [To:1] <users/all> <!channel> <a|b> @everyone",
 	}
 	n.Link = link
@@ -88,7 +88,7 @@ func TestServicesStayWithinTheirLimits(t *testing.T) {
 	var notices []alert.Notice
 	for i := range 30 {
 		notices = append(notices, alert.Notice{
-			ID: uint64(i + 1), Subject: alert.Subject{Name: fmt.Sprint("check", i)}, Priority: alert.Critical,
+			ID: uint64(i + 1), Name: fmt.Sprint("check", i), Priority: alert.Critical,
 			Message: strings.Repeat("障", 340), Detail: strings.Repeat("x", 5000),
 		})
 		notices[i].Link = "https://futago.example/alerts/1"
@@ -110,7 +110,7 @@ func TestServicesStayWithinTheirLimits(t *testing.T) {
 // Google Chat's limit is on the whole message, and JSON needs six bytes for some characters.
 func TestGoogleChatBodyFitsWhenEscaped(t *testing.T) {
 	for _, c := range []string{"<", ">", "&"} {
-		n := alert.Notice{ID: 1, Subject: alert.Subject{Name: "link"}, Priority: alert.Critical, Message: strings.Repeat(c, 5000)}
+		n := alert.Notice{ID: 1, Name: "link", Priority: alert.Critical, Message: strings.Repeat(c, 5000)}
 		p := sendToService(t, "google-chat", n)[0]
 		if len(p.body) > 32000 {
 			t.Errorf("a message of %s has %d bytes", c, len(p.body))
@@ -123,7 +123,7 @@ func TestGoogleChatGetsOnePostASecond(t *testing.T) {
 		var m alert.Message
 		for i := range 60 {
 			m.Alerts = append(m.Alerts, alert.Notice{
-				ID: uint64(i + 1), Subject: alert.Subject{Name: fmt.Sprint("check", i)}, Priority: alert.Critical, Message: strings.Repeat("x", 1000),
+				ID: uint64(i + 1), Name: fmt.Sprint("check", i), Priority: alert.Critical, Message: strings.Repeat("x", 1000),
 			})
 		}
 		var times []time.Time
@@ -154,7 +154,7 @@ func TestGoogleChatGetsOnePostASecond(t *testing.T) {
 
 func TestServicesNeedTheirAddressing(t *testing.T) {
 	for _, preset := range []string{"telegram", "chatwork"} {
-		w := Webhook{Endpoint: Endpoint{URL: "https://chat.example/"}, Preset: preset}
+		w := Webhook{URL: "https://chat.example/", Preset: preset}
 		if w.validate() == nil {
 			t.Errorf("%s is accepted without its chat or token", preset)
 		}

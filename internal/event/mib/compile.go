@@ -93,7 +93,7 @@ func sameOID(a, b *definition) bool {
 func (m *Module) source() *source {
 	s := &source{name: m.Name, types: map[string]syntax{}}
 	for _, o := range m.Objects {
-		s.definitions = append(s.definitions, &definition{token: token{text: o.Name}, path: []string{o.OID}})
+		s.definitions = append(s.definitions, &definition{text: o.Name, path: []string{o.OID}})
 	}
 	for name, labels := range m.Types {
 		s.types[name] = syntax{labels: labels}

@@ -55,11 +55,9 @@ var numericOID = lazy.MustCompile(`^\d+(\.\d+){0,127}$`)
 
 // Modules declares compiled modules.
 var Modules = resource.Declare(resource.Declaration[Module]{
-	Info: resource.Info{
-		Name: "mib", Plural: "mibs", Class: "mib", Write: futago.RoleOperator, Limit: 1000,
-		Doc:     "A compiled MIB module names SNMP traps and their bindings.",
-		Example: "name: ACME-MIB\nobjects:\n  - {name: acmeFanFailed, oid: 1.3.6.1.4.1.32473.0.1, trap: true}",
-	},
+	Name: "mib", Plural: "mibs", Class: "mib", Write: futago.RoleOperator, Limit: 1000,
+	Doc:     "A compiled MIB module names SNMP traps and their bindings.",
+	Example: "name: ACME-MIB\nobjects:\n  - {name: acmeFanFailed, oid: 1.3.6.1.4.1.32473.0.1, trap: true}",
 	Validate: func(m *Module) error {
 		for i, o := range m.Objects {
 			if o.Name == "" || !numericOID.MatchString(o.OID) {

@@ -28,8 +28,8 @@ func (s state) put(name string, value []byte) error { s[name] = bytes.Clone(valu
 func copyOf(n, slot int, stamp, at time.Duration) *Copy {
 	const start = 1_763_800_000e9
 	return &Copy{
-		Message: Message{identity: futago.Key{byte(n), byte(n >> 8)}, sender: uint64(n % 3), stamp: start + int64(stamp)},
-		Slot:    slot, At: start + int64(at), Within: int64(time.Minute),
+		identity: futago.Key{byte(n), byte(n >> 8)}, sender: uint64(n % 3), stamp: start + int64(stamp),
+		Slot: slot, At: start + int64(at), Within: int64(time.Minute),
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/futago"
 )
 
 // dump has the format of drbdadm dump all.
@@ -86,10 +85,11 @@ func TestCheckKernel(t *testing.T) {
 }
 
 func TestParseState(t *testing.T) {
-	want := State{Minor: "3", Written: 50, Completed: 1000, Pending: 2, MirrorCopy: futago.MirrorCopy{
+	want := State{
+		Minor: "3", Written: 50, Completed: 1000, Pending: 2,
 		Resource: "data", Role: "Primary", Disk: "UpToDate", PeerDisk: "Inconsistent",
 		Connection: "Connected", Replication: "SyncSource", Percent: 74, Suspended: true,
-	}}
+	}
 	got := parseState("data", events)
 	if got != want {
 		t.Errorf("got %+v, want %+v", got, want)

@@ -77,7 +77,7 @@ func parseState(resource, events string) State {
 			values[words[1]+" "+key] = value
 		}
 	}
-	s := State{MirrorCopy: futago.MirrorCopy{Resource: resource}, Minor: values["device minor"]}
+	s := State{Resource: resource, Minor: values["device minor"]}
 	if s.Minor == "" {
 		return s
 	}

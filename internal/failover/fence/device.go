@@ -49,11 +49,9 @@ const FencedHost = "fenced host"
 
 // Devices is the declared kind.
 var Devices = resource.Declare(resource.Declaration[Device]{
-	Info: resource.Info{
-		Name: "fence-device", Plural: "fence-devices", Class: "fence device", Write: futago.RoleAdmin, Limit: 8 + 4*limits.Pairs,
-		Doc:     "A fence device lets a manager power off the other manager's host, or a node of a pair.",
-		Example: "name: bmc-a\nhost: a\nagent: fence_ipmilan\naddress: 192.0.2.21\nuser: futago\npassword: secret\nparams: {lanplus: \"1\"}",
-	},
+	Name: "fence-device", Plural: "fence-devices", Class: "fence device", Write: futago.RoleAdmin, Limit: 8 + 4*limits.Pairs,
+	Doc:         "A fence device lets a manager power off the other manager's host, or a node of a pair.",
+	Example:     "name: bmc-a\nhost: a\nagent: fence_ipmilan\naddress: 192.0.2.21\nuser: futago\npassword: secret\nparams: {lanplus: \"1\"}",
 	Validate:    (*Device).validate,
 	ValidateAll: distinct,
 	References: func(d *Device) []resource.Ref {

@@ -29,7 +29,7 @@ func TestOrderJudge(t *testing.T) {
 		"it has stopped":            {stop, futago.GroupState{Step: 6}, 0, futago.OutcomeSucceeded},
 		"it was started meanwhile":  {stop, futago.GroupState{Step: 8, Wanted: true, Host: "a"}, 0, futago.OutcomeFailed},
 	} {
-		on := futago.GroupOnHostStatus{Host: c.state.Host, HeardAt: time.Now(), GroupOnHost: futago.GroupOnHost{Phase: futago.GroupRunning}}
+		on := futago.GroupOnHostStatus{Host: c.state.Host, HeardAt: time.Now(), Phase: futago.GroupRunning}
 		g := futago.GroupStatus{State: c.state, On: []futago.GroupOnHostStatus{on}}
 		got := c.order.Judge(&g, c.inPhase)
 		if got.Outcome != c.want || got.Outcome == futago.OutcomeFailed && got.OutcomeReason == "" {
@@ -39,10 +39,14 @@ func TestOrderJudge(t *testing.T) {
 }
 
 func TestUnprovenMonitors(t *testing.T) {
-	on := futago.GroupOnHostStatus{Host: "b", HeardAt: time.Now()}
-	on.Monitors = []futago.CheckStatus{{Name: "good", State: futago.CheckOK}, {Name: "retrying", State: futago.CheckOK, Detail: "refused"}}
-	g := futago.GroupStatus{State: futago.GroupState{Host: "b", Paused: []string{"paused"}}, On: []futago.GroupOnHostStatus{on}}
-	g.Monitors = []futago.GroupMonitor{{Name: "good"}, {Name: "retrying"}, {Name: "paused"}, {Name: "new"}}
+	on := futago.GroupOnHostStatus{
+		Host: "b", HeardAt: time.Now(),
+		Monitors: []futago.CheckStatus{{Name: "good", State: futago.CheckOK}, {Name: "retrying", State: futago.CheckOK, Detail: "refused"}},
+	}
+	g := futago.GroupStatus{
+		State: futago.GroupState{Host: "b", Paused: []string{"paused"}}, On: []futago.GroupOnHostStatus{on},
+		Monitors: []futago.GroupMonitor{{Name: "good"}, {Name: "retrying"}, {Name: "paused"}, {Name: "new"}},
+	}
 	if got := fmt.Sprint(unprovenMonitors(&g)); got != "[retrying new]" {
 		t.Error(got)
 	}

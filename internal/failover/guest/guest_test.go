@@ -58,7 +58,7 @@ func TestExit(t *testing.T) {
 func TestReport_BoundsItsValues(t *testing.T) {
 	probe := guest.ProbeStatus{Name: "p", Error: strings.Repeat(`\\",`, guest.MaxError/3), Missing: make([]string, guest.MaxNames)}
 	largest, err := json.Marshal(guest.Report{
-		Events: slices.Repeat([]guest.Event{{Record: guest.Record{PID: 1, Text: strings.Repeat("<", guest.MaxText)}}}, guest.MaxEvents),
+		Events: slices.Repeat([]guest.Event{{PID: 1, Text: strings.Repeat("<", guest.MaxText)}}, guest.MaxEvents),
 		Guests: slices.Repeat([]guest.Status{{Probes: slices.Repeat([]guest.ProbeStatus{probe}, guest.MaxProbes)}}, guest.MaxGuests),
 	})
 	var r guest.Report

@@ -73,7 +73,7 @@ func (s *survey) ordered(was, now *futago.GroupOrder) {
 
 // record replaces a resource's answer with what a start or a stop implies.
 func (s *survey) record(name string, p futago.Presence) {
-	s.found[name] = finding{Answer: observe.Answer{Presence: p}, Setup: s.found[name].Setup, fresh: p != ""}
+	s.found[name] = finding{Presence: p, Setup: s.found[name].Setup, fresh: p != ""}
 }
 
 // keepSurvey observes the group's resources until ctx ends.
@@ -136,7 +136,7 @@ func (g *group) surveyOnce(parent context.Context, all bool) {
 func probe(ctx context.Context, env resource.Env, g *futago.Group, def *futago.GroupResource, started bool) finding {
 	r, err := resource.New(env, *def)
 	if err != nil {
-		return finding{Answer: observe.Answer{Presence: futago.PresenceUnfit, Cause: fact.Of(err)}, fresh: !started}
+		return finding{Presence: futago.PresenceUnfit, Cause: fact.Of(err), fresh: !started}
 	}
 	ctx, cancel := context.WithTimeout(ctx, probeLimit)
 	defer cancel()

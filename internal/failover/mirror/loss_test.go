@@ -17,7 +17,7 @@ func status(t *testing.T, r futago.MirrorRecord, a, b futago.MirrorCopy) *futago
 		t.Fatal(err)
 	}
 	a.Resource, b.Resource = "data", "data"
-	g.On = []futago.GroupOnHostStatus{{Host: "a", GroupOnHost: futago.GroupOnHost{Mirror: a}}, {Host: "b", GroupOnHost: futago.GroupOnHost{Mirror: b}}}
+	g.On = []futago.GroupOnHostStatus{{Host: "a", Mirror: a}, {Host: "b", Mirror: b}}
 	return g
 }
 

@@ -66,7 +66,7 @@ func newMirrorSim(seed uint64, without string) *mirrorSim {
 	m := &mirrorSim{pairSim: newPairSim(seed, without)}
 	m.log.Groups[0].Resources = mirrorResources()
 	for i, h := range m.pair {
-		m.nodes[i] = &drbdNode{pairHost: h, hostDisks: hostDisks{storedDisk: mirror.UpToDate, note: mirror.FirstNote}}
+		m.nodes[i] = &drbdNode{pairHost: h, storedDisk: mirror.UpToDate, note: mirror.FirstNote}
 	}
 	m.nodes[0].peer, m.nodes[1].peer = m.nodes[1], m.nodes[0]
 	m.hostTick = func(h *machine) {

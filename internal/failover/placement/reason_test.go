@@ -13,8 +13,8 @@ func TestNeed_FormerHostCannotStop(t *testing.T) {
 		g := futago.GroupStatus{
 			State: futago.GroupState{Wanted: true, Host: "b", Grant: 2},
 			On: []futago.GroupOnHostStatus{
-				{Host: "a", GroupOnHost: futago.GroupOnHost{Grant: 1, Phase: futago.GroupStopping, Blocked: blocked, StopFailed: "db: failed"}},
-				{Host: "b", GroupOnHost: futago.GroupOnHost{Grant: 2, Phase: futago.GroupRunning}},
+				{Host: "a", Grant: 1, Phase: futago.GroupStopping, Blocked: blocked, StopFailed: "db: failed"},
+				{Host: "b", Grant: 2, Phase: futago.GroupRunning},
 			},
 		}
 		got := need(&g)

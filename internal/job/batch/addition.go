@@ -44,7 +44,7 @@ func (a *Addition) Unit() futago.JobUnit {
 	if a.Name == job.ID {
 		job.ID = "command"
 	}
-	u := futago.JobUnit{Job: futago.Job{ID: a.Name, Jobs: []futago.Job{job}}, TimeZone: a.TimeZone, Alone: a.IfBusy != ""}
+	u := futago.JobUnit{ID: a.Name, Jobs: []futago.Job{job}, TimeZone: a.TimeZone, Alone: a.IfBusy != ""}
 	if a.IfBusy != SkipIfBusy {
 		u.IfBusy = a.IfBusy
 	}

@@ -15,7 +15,7 @@ func TestPlainValuesStayArgumentsOnWindows(t *testing.T) {
 		`pwsh -c "x {{E}} b"`:      {`pwsh -c "x  b"`, `pwsh -c "x ${env:FUTAGO_ARG_1} b"`},
 		`x {{N}} "{{N}}>" {{N}}>f`: {`x 2 "2>" 2>f`, `x 2 "2>" ^2>f`},
 	} {
-		s := session{JobSession: futago.JobSession{ClusterVersion: 2, Given: map[string]string{"E": "", "N": "2"}}}
+		s := session{ClusterVersion: 2, Given: map[string]string{"E": "", "N": "2"}}
 		s.Unit.Variables = []futago.JobVariable{{Name: "E"}, {Name: "N"}}
 		for _, line := range want {
 			env := map[string]string{}
@@ -32,7 +32,7 @@ func TestPlainValuesStayArgumentsOnWindows(t *testing.T) {
 }
 
 func TestCaptureDropsCarriageReturn(t *testing.T) {
-	s := session{JobSession: futago.JobSession{ClusterVersion: 2, Unit: futago.JobUnit{Variables: []futago.JobVariable{{Name: "F", Job: "j"}}}}}
+	s := session{ClusterVersion: 2, Unit: futago.JobUnit{Variables: []futago.JobVariable{{Name: "F", Job: "j"}}}}
 	s.jobs = []job{{def: &futago.Job{ID: "j"}, runs: make([]run, 1)}}
 	for _, want := range []string{"a\r", "a"} {
 		if got := s.capture(0, 0, &futago.RunResult{Captured: map[string]string{"F": "a\r"}})["F"]; got != want {

@@ -38,7 +38,7 @@ func nestedUnits(m *maker) (units map[futago.JobID]futago.JobUnit, runs int) {
 			}
 			return list
 		}
-		u := futago.JobUnit{Job: futago.Job{ID: futago.JobID(fmt.Sprint("u", level)), Jobs: net("j")}}
+		u := futago.JobUnit{ID: futago.JobID(fmt.Sprint("u", level)), Jobs: net("j")}
 		if m.one(2) {
 			u.Alone, u.IfBusy = true, "wait"
 		}
@@ -90,7 +90,7 @@ func TestRetryIsCredited(t *testing.T) {
 	for version, want := range map[uint32]string{7: "", 8: "ken"} {
 		r := randomRig(t)
 		r.version = version
-		unit := futago.JobUnit{Job: futago.Job{ID: "u", Jobs: []futago.Job{{ID: "load", On: "all", Run: &futago.JobCommand{Command: "x"}}}}}
+		unit := futago.JobUnit{ID: "u", Jobs: []futago.Job{{ID: "load", On: "all", Run: &futago.JobCommand{Command: "x"}}}}
 		if _, err := r.start(futago.JobSession{Unit: unit}); err != nil {
 			t.Fatal(err)
 		}

@@ -44,7 +44,7 @@ func TestCompile_AgainstShells(t *testing.T) {
 }
 
 func unit(command string) *futago.JobUnit {
-	return &futago.JobUnit{Variables: []futago.JobVariable{{Name: "V", Ask: "?"}}, Job: futago.Job{Run: &futago.JobCommand{Command: command}}}
+	return &futago.JobUnit{Variables: []futago.JobVariable{{Name: "V", Ask: "?"}}, Run: &futago.JobCommand{Command: command}}
 }
 
 func TestCheck(t *testing.T) {

@@ -13,10 +13,11 @@ import (
 )
 
 func TestEarlyClocks(t *testing.T) {
-	u := &futago.JobUnit{TimeZone: "Asia/Tokyo", Job: futago.Job{
-		ID: "u", Deadlines: []futago.JobDeadline{{Must: "end", Time: "05:30"}, {Must: "end", Time: "30:00"}},
+	u := &futago.JobUnit{
+		TimeZone: "Asia/Tokyo",
+		ID:       "u", Deadlines: []futago.JobDeadline{{Must: "end", Time: "05:30"}, {Must: "end", Time: "30:00"}},
 		Jobs: []futago.Job{{ID: "a", When: &futago.JobCondition{All: []futago.JobCondition{{Time: "01:00"}, {Time: "23:00"}}}}},
-	}}
+	}
 	for cron, want := range map[string]string{"0 22 * * *": "29:30 25:00", "0 2 * * *": "", "0 * * * *": "", "0 0,22 * * *": ""} {
 		schedule := &futago.Schedule{Cron: cron, TimeZone: u.TimeZone}
 		x, err := trigger.New(futago.Trigger{Name: "t", Start: futago.JobStart{Unit: "u"}, Schedule: schedule}, nil)
@@ -72,7 +73,7 @@ func TestZonesThatDisagree(t *testing.T) {
 		{"Asia/Tokyo", "", "Asia/Tokyo", false},
 		{"", "", "Asia/Tokyo", false},
 	} {
-		u := futago.JobUnit{TimeZone: c.unit, Job: futago.Job{ID: "u", Run: &futago.JobCommand{Command: "x {{session.day}}"}}}
+		u := futago.JobUnit{TimeZone: c.unit, ID: "u", Run: &futago.JobCommand{Command: "x {{session.day}}"}}
 		written := &futago.Trigger{Schedule: &futago.Schedule{TimeZone: c.schedule}}
 		got := daily(t, 2, c.site.Or(c.schedule)).Mistakes(written, u, c.site, time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC))
 		if (len(got) > 0) != c.refused {

@@ -11,8 +11,10 @@ import (
 func TestMatch_TagsAndRefusals(t *testing.T) {
 	match := func(pattern string, t futago.Trap) map[string]string {
 		re, _ := compiled.Regexp(pattern)
-		x := Trigger{pattern: re}
-		x.Event = &futago.TriggerEvent{}
+		x := Trigger{
+			pattern: re,
+			Event:   &futago.TriggerEvent{},
+		}
 		return x.Match(&compiled.Allowance{}, 1, time.Time{}, &t)
 	}
 	tagged := futago.Trap{Kind: futago.KindSyslog, Message: "sda failed", Syslog: &futago.SyslogFields{App: "smartd", ProcID: "7"}}

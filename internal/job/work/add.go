@@ -165,7 +165,7 @@ func (a *attempt) replace(j *job, old *JobRecord, seen JobRecord) {
 	case another && old.State == Done && old.Status == futago.JobNormal && (seen.State == Waived || seen.State == Unneeded):
 	case seen.State == Unneeded && old.State == Waived && old.Why == NotNeeded:
 	case seen.State == Unneeded && old.Failed() && !seen.Net:
-		*old = JobRecord{Job: seen.Job, At: seen.At, Result: Result{State: Waived, Why: NotNeeded, Session: seen.Session}}
+		*old = JobRecord{Job: seen.Job, At: seen.At, State: Waived, Why: NotNeeded, Session: seen.Session}
 	case seen.Pending && (old.State == Owed || old.State == Unknown): // its failure stands until it ends
 		old.State, old.Pending, old.Session, old.Lost = seen.State, true, seen.Session, false
 		old.begun = seen.begun
@@ -313,7 +313,7 @@ func (r *Record) Follow(id futago.JobID, nested *Record) {
 		j.Why = Superseded
 	case r.Waiver != nil && !nested.Complete(): // the job is owed again if the work is continued after all
 	case nested.Waiver != nil, waivedWithin:
-		*j = JobRecord{Job: id, Result: Result{State: Waived, Why: NestedWaived}, At: at}
+		*j = JobRecord{Job: id, State: Waived, Why: NestedWaived, At: at}
 		if nested.Waiver != nil {
 			j.By = nested.Waiver.By
 		}
@@ -324,9 +324,9 @@ func (r *Record) Follow(id futago.JobID, nested *Record) {
 		j.State, j.Status = Owed, futago.JobAbnormal
 	case len(nested.Left()) > 0: // it runs again
 	case nested.Complete():
-		*j = JobRecord{Job: id, Result: Result{State: Done, Status: futago.JobNormal, Session: last.Session}, At: at}
+		*j = JobRecord{Job: id, State: Done, Status: futago.JobNormal, Session: last.Session, At: at}
 	default:
-		*j = JobRecord{Job: id, Result: Result{State: Waived, Why: NestedWaived, Session: last.Session}, At: at}
+		*j = JobRecord{Job: id, State: Waived, Why: NestedWaived, Session: last.Session, At: at}
 	}
 	r.settle()
 }

@@ -209,7 +209,7 @@ func (a *attempt) resultOfRun(r *futago.SessionRun) Result {
 // observe returns what the session says about a job that is no net. It reports false if it says
 // nothing: the job is marked to be skipped in this session, or its result was kept.
 func (a *attempt) observe(j *job) (seen JobRecord, _ bool) {
-	seen = JobRecord{Job: j.Job, At: j.EndedAt, Result: Result{State: Owed, Session: a.Start.ID}}
+	seen = JobRecord{Job: j.Job, At: j.EndedAt, State: Owed, Session: a.Start.ID}
 	if !j.ended() {
 		seen.At = a.Start.StartedAt
 	}
@@ -281,7 +281,7 @@ func (a *attempt) observeEnd(j *job, seen *JobRecord) {
 
 // observeNet returns the failure of a net that ended worse than its jobs, or else how it has ended.
 func (a *attempt) observeNet(j *job) (seen JobRecord, failed bool) {
-	seen = JobRecord{Job: j.Job, Net: true, At: j.EndedAt, Result: Result{State: Unneeded, Session: a.Start.ID}}
+	seen = JobRecord{Job: j.Job, Net: true, At: j.EndedAt, State: Unneeded, Session: a.Start.ID}
 	overruler := j.overruler()
 	switch {
 	case overruler != nil:

@@ -46,7 +46,7 @@ func (r *Record) Continue(s *futago.JobSession, members Members) Plan {
 	s.Work.Continues = true
 	undone := r.Undone(&s.Unit)
 	redone := r.withRedone(&s.Unit, undone)
-	c := continuation{Plan: Plan{Undone: undone}, session: s, byID: redone.index(), accepted: r.accepted, members: members}
+	c := continuation{Undone: undone, session: s, byID: redone.index(), accepted: r.accepted, members: members}
 	top := batch.Find(&s.Unit.Job, s.Job)
 	c.add(top)
 	c.dropBlocked(top)

@@ -11,7 +11,7 @@ import (
 // A nested session has no file of its own, so its parent's decides whether the lost time may have run it.
 func TestNestedWorkArrivesWithItsParent(t *testing.T) {
 	snapshot := time.Date(2027, 1, 4, 0, 0, 0, 0, time.UTC)
-	revert := work.Revert{Period: futago.Period{From: snapshot, Until: snapshot.Add(time.Hour)}}
+	revert := work.Revert{From: snapshot, Until: snapshot.Add(time.Hour)}
 	nested := &futago.JobSession{ID: "inner", Trigger: futago.JobTrigger{Run: "outer~s~1"}}
 	for after, want := range map[time.Duration]bool{-time.Minute: true, 2 * time.Hour: false} {
 		parent := &futago.JobWork{ID: "outer", Arrived: snapshot.Add(after)}

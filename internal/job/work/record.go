@@ -206,8 +206,8 @@ type Alerts struct {
 // New returns the empty record of a session's work.
 func New(s *futago.JobSession) *Record {
 	r := &Record{
-		JobWork: futago.JobWork{ID: s.Work.ID, Uses: s.Work.Uses, LogNames: s.Work.LogNames, Parent: s.Work.Parent, Arrived: s.Work.Arrived},
-		Unit:    s.Unit.ID, Revision: s.Unit.Revision, Cause: s.Trigger, Given: s.Given, Inputs: Inputs(s),
+		ID: s.Work.ID, Uses: s.Work.Uses, LogNames: s.Work.LogNames, Parent: s.Work.Parent, Arrived: s.Work.Arrived,
+		Unit: s.Unit.ID, Revision: s.Unit.Revision, Cause: s.Trigger, Given: s.Given, Inputs: Inputs(s),
 		Day: s.Day, Due: s.Due(), Since: s.StartedAt,
 	}
 	r.Exact = s.Work.MakeUp || r.CountsItself(&s.Unit, ByHand(s))
@@ -260,7 +260,7 @@ func (r *Record) OweAll(u *futago.JobUnit) {
 			owe(&futago.Job{ID: j.ID + "." + futago.JobSend})
 			owe(&futago.Job{ID: j.ID + "." + futago.JobReceive})
 		case j.Jobs == nil:
-			r.Jobs = append(r.Jobs, JobRecord{Job: j.ID, Result: Result{State: r.Start}, At: r.Since})
+			r.Jobs = append(r.Jobs, JobRecord{Job: j.ID, State: r.Start, At: r.Since})
 		default:
 			for i := range j.Jobs {
 				owe(&j.Jobs[i])
@@ -394,7 +394,7 @@ func (r *Record) drop(removed func(*JobRecord) bool, now time.Time) {
 	for i := range r.Jobs {
 		j := &r.Jobs[i]
 		if j.left() && !j.Pending && removed(j) {
-			*j = JobRecord{Job: j.Job, Net: j.Net, Result: Result{State: Waived, Why: JobRemoved}, At: now}
+			*j = JobRecord{Job: j.Job, Net: j.Net, State: Waived, Why: JobRemoved, At: now}
 		}
 	}
 	r.settle()
@@ -418,7 +418,7 @@ func NewLost(unit futago.JobID, day string, failure JobRecord) *Record {
 	}
 	id := failure.Session
 	return &Record{
-		JobWork: futago.JobWork{ID: id}, Unit: unit, Day: day, Due: failure.At, Since: failure.At,
+		ID: id, Unit: unit, Day: day, Due: failure.At, Since: failure.At,
 		First: id, Latest: id, Jobs: []JobRecord{failure}, Troubled: true,
 	}
 }

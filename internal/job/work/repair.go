@@ -82,7 +82,7 @@ func (r *Record) OweFrom(u *futago.JobUnit, def *futago.Job) {
 
 // oweAgain forgets a job's result, but not that it has run: a clean-up has still undone its job.
 func (j *JobRecord) oweAgain() {
-	*j = JobRecord{Job: j.Job, At: j.At, Result: Result{State: Owed}, begun: j.hasRun()}
+	*j = JobRecord{Job: j.Job, At: j.At, State: Owed, begun: j.hasRun()}
 }
 
 func (j *JobRecord) hasRun() bool { return j.settled() || j.Failed() || j.State == Unknown || j.begun }

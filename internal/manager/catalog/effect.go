@@ -73,7 +73,7 @@ func (e Editor) changesOf(ctx context.Context, p plan) (changes []effect.Change,
 	rewrites, err := e.rewritesOf(ctx, p)
 	for _, w := range rewrites {
 		info := w.kind.Describe()
-		c := effect.Change{Object: effect.Object{Kind: info.Plural, Name: w.name}, Effect: e.effectOf(w)}
+		c := effect.Change{Kind: info.Plural, Name: w.name, Effect: e.effectOf(w)}
 		if c.Effect == effect.Unchanged {
 			continue
 		}

@@ -102,7 +102,7 @@ func TestFailingDestinationKeepsItsBacklog(t *testing.T) {
 	d.Must(d.try(destination.Destinations, removal))
 
 	d.Must(d.trySet(destination.Destinations, receiver))
-	failing := alert.Alert{ID: 1, Subject: alert.Subject{Source: alert.FromSystem, Name: destination.FailedAlert, Key: "x"}, Priority: alert.Warning}
+	failing := alert.Alert{ID: 1, Source: alert.FromSystem, Name: destination.FailedAlert, Key: "x", Priority: alert.Warning}
 	d.Write(alert.Sequence, func(b *record.Batch) error { return alert.Live.Put(b, alert.DocName(1), failing) })
 	if err := d.try(destination.Destinations, removal); futago.CodeOf(err) != futago.CodeInvalid {
 		t.Errorf("got %v, want a refusal", err)

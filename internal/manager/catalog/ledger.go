@@ -111,7 +111,7 @@ func (l *ledger) refresh(ctx context.Context, r *task.Replica) (*node.Index, err
 
 func readAccount(ctx context.Context, r *task.Replica, k resource.Kind, old *account) (*account, error) {
 	info := k.Describe()
-	a := &account{revision: revisionOf(r, info.Class), entries: map[string]priced{}, totals: totals{spreads: map[resource.Spread]int64{}}}
+	a := &account{revision: revisionOf(r, info.Class), entries: map[string]priced{}, spreads: map[resource.Spread]int64{}}
 	if old == nil {
 		old = a
 	}

@@ -9,8 +9,8 @@ import (
 )
 
 func TestPlanSkip(t *testing.T) {
-	p := &applyfault.PanicError{Entry: applyfault.Entry{Index: 9}}
-	halted := memberFault{Status: applyfault.Status{Halted: p}}
+	p := &applyfault.PanicError{Index: 9}
+	halted := memberFault{Halted: p}
 	for name, c := range map[string]struct {
 		other memberFault
 		lost  bool

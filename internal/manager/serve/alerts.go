@@ -107,7 +107,7 @@ func (s Alerts) resolve(ctx context.Context, a service.Actor, op alert.Operation
 
 // AcknowledgeByLink is OperateAlerts for the link in a message.
 func (s Alerts) AcknowledgeByLink(ctx context.Context, a service.Actor, id uint64, owner string) error {
-	return s.requestOfAlerts(ctx, a, alert.Request{Operation: alert.Operation{Action: alert.ActionAck, IDs: []uint64{id}, Owner: owner}, ByLink: true})
+	return s.requestOfAlerts(ctx, a, alert.Request{Action: alert.ActionAck, IDs: []uint64{id}, Owner: owner, ByLink: true})
 }
 
 func (s Alerts) requestOfAlerts(ctx context.Context, a service.Actor, req alert.Request) error {

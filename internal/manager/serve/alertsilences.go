@@ -17,8 +17,8 @@ func silenceAlerts(ctx context.Context, s Alerts, a service.Actor, req *alert.Re
 		for _, t := range targets {
 			list = append(list, alert.Silence{
 				Name: fmt.Sprint(alert.OwnSilence, t.ID), Comment: req.Comment, Subject: &t.Subject, Until: req.At.Add(req.For.D()),
-				Selector:  alert.Selector{Priorities: t.SilencedPriorities()},
-				Temporary: true,
+				Priorities: t.SilencedPriorities(),
+				Temporary:  true,
 			})
 		}
 		return list, nil

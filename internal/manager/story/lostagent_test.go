@@ -68,7 +68,7 @@ func (h *agentHosts) report(node futago.FacilityID) {
 	h.sent++
 	h.Must(engine.Report(h.Context(), agent, monitoring.Report{Entries: []monitoring.Entry{{
 		Monitor: "memory", Node: node, Revision: plan.Assignments[0].Revision, At: time.Now(),
-		Position: monitoring.Position{Stream: "s", Number: h.sent}, Result: monitoring.Result{up},
+		Stream: "s", Number: h.sent, Result: monitoring.Result{up},
 	}}}))
 }
 

@@ -22,7 +22,7 @@ import (
 )
 
 func statusOf(s *tasktest.Sim, node futago.FacilityID) display.ServiceStatus {
-	page := &display.Visit{Current: true, Display: display.Display{Services: []display.Service{{Name: "service", On: node}}}}
+	page := &display.Visit{Current: true, Services: []display.Service{{Name: "service", On: node}}}
 	monitors, replica := s.Services().Monitors, s.Replica()
 	history, err := monitors.MetricHistory(s.Context())
 	s.Must(err)

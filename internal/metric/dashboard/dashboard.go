@@ -61,11 +61,9 @@ func (p *Panel) Validate() error {
 
 // Dashboards declares the kind.
 var Dashboards = resource.Declare(resource.Declaration[Dashboard]{
-	Info: resource.Info{
-		Name: "dashboard", Plural: "dashboards", Class: "dashboard", Write: futago.RoleOperator, Limit: 200,
-		Doc:     "A dashboard is a saved set of graphs and tables in the console.",
-		Example: "name: capacity\npanels:\n  - {title: Fullest disks, metric: disk_used_percent, top: 5}\n  - {title: Mean CPU, query: avg(cpu_used_percent)}",
-	},
+	Name: "dashboard", Plural: "dashboards", Class: "dashboard", Write: futago.RoleOperator, Limit: 200,
+	Doc:     "A dashboard is a saved set of graphs and tables in the console.",
+	Example: "name: capacity\npanels:\n  - {title: Fullest disks, metric: disk_used_percent, top: 5}\n  - {title: Mean CPU, query: avg(cpu_used_percent)}",
 	Validate: func(d *Dashboard) error {
 		if len(d.Panels) > maxPanels {
 			return fmt.Errorf("panels: has more than %d entries", maxPanels)

@@ -120,7 +120,7 @@ func FuzzDecode(f *testing.F) {
 }
 
 func TestOpenIteratorsAreBounded(t *testing.T) {
-	q := querier{reservation: reservation{pool: &pool{limit: 1 << 40}}}
+	q := querier{pool: &pool{limit: 1 << 40}}
 	points := make([]Point, maxPoints/2+1)
 	first := q.open(points, nil, nil)
 	if next := q.open(points, nil, first); next.Err() != nil {

@@ -101,7 +101,7 @@ func (s Source) serveListing(w http.ResponseWriter, r *http.Request, collect fun
 	if err != nil {
 		return err
 	}
-	l := &listing{reservation: reservation{pool: clientPool(), budget: budgetOf(r.Context())}, found: map[string]bool{}, limit: limitOf(r.Form)}
+	l := &listing{pool: clientPool(), budget: budgetOf(r.Context()), found: map[string]bool{}, limit: limitOf(r.Form)}
 	defer l.release()
 	err = s.eachMatch(r.Context(), r.Form["match[]"], within, labelInPath(r), func(series samples.Series, own labels.Labels) error {
 		return collect(l, series, withNode(own, series.Node))

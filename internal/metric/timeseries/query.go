@@ -133,7 +133,7 @@ type querier struct {
 }
 
 func (s Source) querier(memory *pool) *querier {
-	return &querier{Source: s, LabelQuerier: storage.NoopQuerier(), reservation: reservation{pool: memory}}
+	return &querier{Source: s, LabelQuerier: storage.NoopQuerier(), pool: memory}
 }
 
 func (q *querier) reestimate() (err error) {

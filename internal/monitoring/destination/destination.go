@@ -69,11 +69,9 @@ type SyslogReceiver struct {
 
 // Destinations is the declared kind.
 var Destinations = resource.Declare(resource.Declaration[Destination]{
-	Info: resource.Info{
-		Name: "destination", Plural: "destinations", Class: "destination", Write: futago.RoleAdmin, Limit: 16,
-		Doc:     "A destination is an external store that receives a copy of all samples or of all events.",
-		Example: "name: victoria\nremote_write:\n  url: http://metrics.example.com:8428/api/v1/write",
-	},
+	Name: "destination", Plural: "destinations", Class: "destination", Write: futago.RoleAdmin, Limit: 16,
+	Doc:      "A destination is an external store that receives a copy of all samples or of all events.",
+	Example:  "name: victoria\nremote_write:\n  url: http://metrics.example.com:8428/api/v1/write",
 	Validate: (*Destination).validate,
 	Complete: (*Destination).complete,
 	Columns:  []string{"type", "target", "description"},

@@ -16,9 +16,9 @@ func TestErrorsHaveNoSecrets(t *testing.T) {
 		_, token, _ := strings.Cut(r.Header.Get("X-Auth"), " ")
 		http.Error(w, r.URL.RawQuery+" "+r.Header.Get("Authorization")+" "+token, http.StatusBadRequest)
 	}))
-	c := destination.NewClient(&destination.Destination{RemoteWrite: &destination.RemoteWrite{Server: destination.Server{
+	c := destination.NewClient(&destination.Destination{RemoteWrite: &destination.RemoteWrite{
 		URL: server.URL + "/?token=first-secret", User: "u", Password: "second-key", Headers: map[string]resource.Secret{"X-Auth": "Bearer third-secret"},
-	}}}, nil)
+	}}, nil)
 	defer c.Close()
 	if err := c.SendSamples(t.Context(), nil); destination.ReplyOf(err).Verdict != peer.Refused || !strings.HasSuffix(err.Error(), "token=******** Basic ******** ********") {
 		t.Errorf("got %v", err)

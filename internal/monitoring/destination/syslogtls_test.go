@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/monitoring"
 )
 
 // Netty closes a connection only after TCP's FIN, and ignores TLS's own notice.
@@ -34,7 +33,7 @@ func TestSyslogToAServerThatWaitsForTCP(t *testing.T) {
 	}()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
-	c := NewClient(&Destination{Syslog: &SyslogReceiver{Address: l.Addr().String(), TLS: true}, Trust: monitoring.Trust{Insecure: true}}, nil)
+	c := NewClient(&Destination{Syslog: &SyslogReceiver{Address: l.Addr().String(), TLS: true}, Insecure: true}, nil)
 	if err := c.SendEvents(ctx, []futago.Event{{ID: 1, Trap: futago.Trap{Message: "once"}}}); err != nil {
 		t.Fatal(err)
 	}

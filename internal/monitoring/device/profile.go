@@ -100,17 +100,15 @@ func (p *Profile) Covers() (tables []string) {
 
 // Profiles declares a site's own profiles.
 var Profiles = resource.Declare(resource.Declaration[Profile]{
-	Info: resource.Info{
-		Name: "profile", Plural: "profiles", Class: "device profile", Write: futago.RoleOperator, Limit: 500,
-		Doc: "A device profile says which SNMP variables hold a device's CPU, memory, sensors and inventory. It replaces a shipped profile of the same name.",
-		Example: `name: acme
+	Name: "profile", Plural: "profiles", Class: "device profile", Write: futago.RoleOperator, Limit: 500,
+	Doc: "A device profile says which SNMP variables hold a device's CPU, memory, sensors and inventory. It replaces a shipped profile of the same name.",
+	Example: `name: acme
 sensors:
 - key: Fan {index}
   under: 1.3.6.1.4.1.32473.2.1
   columns: {state: 2, speed: 3}
   values: {rpm: speed}
   state: {ok: {1: running}, critical: {2: stopped}}`,
-	},
 	Validate: func(p *Profile) error {
 		_, err := compile(p)
 		return err

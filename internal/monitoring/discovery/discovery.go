@@ -125,11 +125,9 @@ type Discovery struct {
 
 // Discoveries declares the kind. It sends credentials to any address, so no custom role has it.
 var Discoveries = resource.Declare(resource.Declaration[Discovery]{
-	Info: resource.Info{
-		Name: "discovery", Plural: "discoveries", Class: "discovery", Write: futago.RoleOperator, Limit: 50,
-		Doc:     "A discovery scans ranges at an interval, and reports new hosts. It changes no configuration.",
-		Example: "name: campus\nevery: 24h\nranges: [192.0.2.0/24]",
-	},
+	Name: "discovery", Plural: "discoveries", Class: "discovery", Write: futago.RoleOperator, Limit: 50,
+	Doc:     "A discovery scans ranges at an interval, and reports new hosts. It changes no configuration.",
+	Example: "name: campus\nevery: 24h\nranges: [192.0.2.0/24]",
 	Validate: func(d *Discovery) error {
 		if d.Every.D() < time.Minute {
 			return invalidf("every: must be at least 1m")

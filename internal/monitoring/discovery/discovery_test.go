@@ -130,7 +130,7 @@ func TestExistingNodes(t *testing.T) {
 		{ID: "named"},
 		{ID: "gone", Addresses: addresses(9)},
 	})
-	s.Monitors = []monitoring.Monitor{{Name: "alive", On: "mine", Check: monitoring.Check{Ping: &monitoring.Ping{}}}}
+	s.Monitors = []monitoring.Monitor{{Name: "alive", On: "mine", Ping: &monitoring.Ping{}}}
 	s.selection.Skip = []string{"192.0.2.4-5"}
 	p := s.accept("mine[snmp-ports snmp-health]", host(1, "sw", "x"), host(2, "b"), host(3, "named"), host(4, "skipped"))
 	if n, _ := s.Index.Node("mine"); fmt.Sprint(n.Credentials, p.Silent) != "[campus] [gone]" {

@@ -19,7 +19,7 @@ func TestOffers(t *testing.T) {
 	}
 	db := futago.Node{ID: "db1", Platform: futago.PlatformLinux}
 	site := templates.Site{Index: node.Of(futago.Repository{Nodes: []futago.Node{db}}), Monitors: []monitoring.Monitor{
-		{Name: "by-hand", On: "db1", Check: monitoring.Check{TCP: &monitoring.TCP{Endpoint: monitoring.Endpoint{Port: 22}}}},
+		{Name: "by-hand", On: "db1", TCP: &monitoring.TCP{Port: 22}},
 	}}
 	found := monitoring.Found{Dismissed: []string{"mysql-replication"}, Services: []monitoring.FoundService{
 		{Program: "podman", Runtime: true, Sockets: []string{"/run/podman/podman.sock"}},

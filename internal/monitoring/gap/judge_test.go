@@ -90,7 +90,7 @@ type site struct {
 }
 
 func newSite(s shape) *site {
-	m := &monitoring.Monitor{Name: "m", AllowEmpty: true, Check: monitoring.Check{PromQL: &monitoring.PromQL{Query: "x"}}}
+	m := &monitoring.Monitor{Name: "m", AllowEmpty: true, PromQL: &monitoring.PromQL{Query: "x"}}
 	if s.limit {
 		m.Thresholds = monitoring.Thresholds{monitoring.QueryValue: {Warning: new(3.0), Critical: new(5.0)}}
 	}

@@ -82,9 +82,7 @@ func readOne(conn net.Conn, types []string) (greeting string, key Key, _ error) 
 	keys := make(chan Key, 1)
 	current, old := ssh.SupportedAlgorithms(), ssh.InsecureAlgorithms() // nothing secret is sent, and old devices have no others
 	config := &ssh.ClientConfig{
-		Config: ssh.Config{
-			KeyExchanges: append(current.KeyExchanges, old.KeyExchanges...), Ciphers: append(current.Ciphers, old.Ciphers...), MACs: append(current.MACs, old.MACs...),
-		},
+		KeyExchanges: append(current.KeyExchanges, old.KeyExchanges...), Ciphers: append(current.Ciphers, old.Ciphers...), MACs: append(current.MACs, old.MACs...),
 		HostKeyCallback: func(_ string, _ net.Addr, shown ssh.PublicKey) error {
 			keys <- Key{shown.Type(), ssh.FingerprintSHA256(shown)}
 			return errEnough

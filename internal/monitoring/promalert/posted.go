@@ -113,7 +113,7 @@ func decodePosted(body []byte) (list []Posted, _ error) {
 func (p *Posted) Signal(nodes *node.Index, now time.Time) alert.Signal {
 	labels := exposition.FromMap(p.Labels).Without(labelAlertName)
 	s := alert.Signal{
-		Subject:  alert.Subject{Source: alert.FromPrometheus, Name: p.Labels[labelAlertName], Key: keyOf(labels)},
+		Source: alert.FromPrometheus, Name: p.Labels[labelAlertName], Key: keyOf(labels),
 		Priority: alert.Critical, Message: cmp.Or(messageOf(p.Annotations), "firing in Prometheus"), Expire: resolveTimeout,
 		Labels: p.Labels, Annotations: p.Annotations,
 	}

@@ -107,7 +107,7 @@ func (e *evidence) read(ctx context.Context, from history, series uint32) error 
 			e.addPoints(own)
 		}
 	}
-	e.add(result{span: span{from: math.MaxInt64}})
+	e.add(result{from: math.MaxInt64})
 	return nil
 }
 

@@ -73,7 +73,7 @@ func (sessions) JobUnits(context.Context) ([]futago.JobUnitHead, error) {
 }
 
 func (s sessions) Sessions(_ context.Context, q futago.SessionQuery) (futago.SessionPage, error) {
-	head := futago.SessionHead{SessionStart: futago.SessionStart{Unit: "night", StartedAt: s[q.Before].StartedAt}, Whole: s[q.Before]}
+	head := futago.SessionHead{Unit: "night", StartedAt: s[q.Before].StartedAt, Whole: s[q.Before]}
 	return futago.SessionPage{Sessions: []futago.SessionHead{head}, Next: (q.Before + 1) % uint64(len(s))}, nil
 }
 

@@ -166,7 +166,7 @@ func Lookup(all []Available, name string) *Available {
 
 // Removed returns a template without monitors. Following it removes those of its name.
 func Removed(name string) *Available {
-	return &Available{Template: Template{Name: name}, Version: "removed"}
+	return &Available{Name: name, Version: "removed"}
 }
 
 // Exists reports whether the template is more than a name.

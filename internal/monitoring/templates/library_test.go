@@ -86,7 +86,7 @@ func TestOriginsOfEarlierMonitors(t *testing.T) {
 	shared, _ := ssh.Render("our-ssh", nil)
 	onScope, _ := ssh.Render("osaka", nil)
 	onScope[0].Name = "ssh-port-osaka"
-	byHand := monitoring.Monitor{Name: "switch-ping", On: "both", Check: monitoring.Check{Ping: &monitoring.Ping{}}}
+	byHand := monitoring.Monitor{Name: "switch-ping", On: "both", Ping: &monitoring.Ping{}}
 	s.Monitors = slices.Concat(shared, onScope, []monitoring.Monitor{byHand})
 	got := s.InferOrigins([]Template{twin}).Monitors
 	if got[0].From.Owner() != "our-ssh" || got[1].From.Owner() != "" || len(got[1].From.Candidates) != 2 || got[2].From != nil {

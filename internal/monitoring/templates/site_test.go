@@ -23,8 +23,8 @@ func TestSiteMonitor(t *testing.T) {
 	s.add("web-site", Request{Names: []string{"b"}, Values: map[string]string{"url": "https://b/"}, Action: Set})
 	s.add("web-site", Request{Names: []string{"c"}, Values: map[string]string{"url": "https://c/"}, Action: Set})
 	s.Monitors = append(s.Monitors,
-		monitoring.Monitor{Name: "web-page-b", On: "b", Check: monitoring.Check{Ping: &monitoring.Ping{}}},
-		monitoring.Monitor{Name: "web-page-c", On: "d", Check: monitoring.Check{HTTP: &monitoring.HTTP{}}})
+		monitoring.Monitor{Name: "web-page-b", On: "b", Ping: &monitoring.Ping{}},
+		monitoring.Monitor{Name: "web-page-c", On: "d", HTTP: &monitoring.HTTP{}})
 	for node, want := range map[futago.FacilityID]string{"a": "web-page-a", "b": "web-page", "c": "web-page", "d": "", "gone": ""} {
 		got := NewSurvey(Library{}.Available(s.Monitors), s.Site).SiteMonitor(node)
 		if got != want {

@@ -50,16 +50,14 @@ type Parameter struct {
 
 // Templates declares a site's own templates.
 var Templates = resource.Declare(resource.Declaration[Template]{
-	Info: resource.Info{
-		Name: "template", Plural: "templates", Class: "monitor template", Write: futago.RoleOperator, Limit: 200,
-		Doc: "A template is a set of monitors with parameters, for futago monitor add. It replaces a shipped template of the same name.",
-		Example: `name: memcached
+	Name: "template", Plural: "templates", Class: "monitor template", Write: futago.RoleOperator, Limit: 200,
+	Doc: "A template is a set of monitors with parameters, for futago monitor add. It replaces a shipped template of the same name.",
+	Example: `name: memcached
 parameters:
 - {name: port, sets: [memcached-version.tcp.port]}
 monitors:
 - name: memcached-version
   tcp: {port: 11211, send: "version\r\n", banner: ^VERSION}`,
-	},
 	Validate: (*Template).validate,
 	Faults:   (*Template).faults,
 	Columns:  []string{"parameters", "description"},

@@ -114,10 +114,10 @@ type site struct {
 }
 
 func newSite(t *testing.T) *site {
-	return &site{t: t, Site: Site{Index: node.Of(futago.Repository{
+	return &site{t: t, Index: node.Of(futago.Repository{
 		Nodes:  []futago.Node{{ID: "a"}, {ID: "b"}, {ID: "c"}, {ID: "d"}, {ID: "spare", Unmanaged: true}},
 		Scopes: []futago.Scope{{ID: "osaka", Nodes: []futago.FacilityID{"c"}}, {ID: "both", Nodes: []futago.FacilityID{"a", "d"}}},
-	})}}
+	})}
 }
 
 // add returns what the plan stores, or its error.
@@ -265,7 +265,7 @@ func TestPlan_OwnValuesInTheScope(t *testing.T) {
 func TestSiteNeedsAMonitorThatChecksItsURL(t *testing.T) {
 	web := find(t, "web-site")
 	for url, accepted := range map[string]bool{"{{node.url}}/health": true, "http://other.test/": false} {
-		shared := monitoring.Monitor{Name: "web-page", On: "web-site", From: web.originOf("web-page", "web-page"), Check: monitoring.Check{HTTP: &monitoring.HTTP{}}}
+		shared := monitoring.Monitor{Name: "web-page", On: "web-site", From: web.originOf("web-page", "web-page"), HTTP: &monitoring.HTTP{}}
 		shared.HTTP.URL = url
 		site := Site{Index: node.New(nil, []futago.Scope{{ID: "web-site"}}), Monitors: []monitoring.Monitor{shared}}
 		_, err := web.Plan(site, Request{Names: []string{"shop"}, Values: map[string]string{"url": "http://shop.test/"}})

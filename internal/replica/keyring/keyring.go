@@ -168,7 +168,7 @@ func (r *Ring) Add(request string, now time.Time) error {
 	if len(r.keys) >= MaxKeys {
 		return futago.Errorf(futago.CodeConflict, "the key was rotated %d times, which is the limit", MaxKeys)
 	}
-	k := key{SecretKey: SecretKey{Generation: 1, RotatedAt: now.UTC()}, Request: request, Bytes: make([]byte, keyBytes)}
+	k := key{Generation: 1, RotatedAt: now.UTC(), Request: request, Bytes: make([]byte, keyBytes)}
 	if len(r.keys) > 0 {
 		k.Generation += r.keys[0].Generation
 	}

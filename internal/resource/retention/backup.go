@@ -36,11 +36,9 @@ type BackupSchedule struct {
 
 // BackupSchedules is the declared kind. A backup contains everything, so only admins may place one.
 var BackupSchedules = resource.Declare(resource.Declaration[BackupSchedule]{
-	Info: resource.Info{
-		Name: "backup-schedule", Plural: "backup-schedules", Class: "backup schedule", Write: futago.RoleAdmin, Limit: 8,
-		Doc:     "A backup schedule has the leader write backups into a directory of its host, and delete the oldest.",
-		Example: "name: nightly\ndirectory: /mnt/backup\npassphrase: at least twelve characters\nat: \"02:30\"\ntime_zone: Asia/Tokyo\nkeep: 14",
-	},
+	Name: "backup-schedule", Plural: "backup-schedules", Class: "backup schedule", Write: futago.RoleAdmin, Limit: 8,
+	Doc:      "A backup schedule has the leader write backups into a directory of its host, and delete the oldest.",
+	Example:  "name: nightly\ndirectory: /mnt/backup\npassphrase: at least twelve characters\nat: \"02:30\"\ntime_zone: Asia/Tokyo\nkeep: 14",
 	Validate: (*BackupSchedule).validate,
 	Columns:  []string{"directory", "every", "at", "keep"},
 	Row: func(s *BackupSchedule) []string {

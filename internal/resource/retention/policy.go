@@ -100,11 +100,9 @@ func (l MetricLimits) WithDefaults() MetricLimits {
 
 // Policies is the declared kind.
 var Policies = resource.Declare(resource.Declaration[HistoryPolicy]{
-	Info: resource.Info{
-		Name: "retention", Plural: "retention-policies", Class: "retention policy", Write: futago.RoleAdmin, Limit: 1,
-		Doc:     "The retention policy, named default, limits the age and size of the history.",
-		Example: "name: default\nevents:\n  days: 400\n  max_mib: 10240\n  rules:\n    - {severities: [debug], days: 7}",
-	},
+	Name: "retention", Plural: "retention-policies", Class: "retention policy", Write: futago.RoleAdmin, Limit: 1,
+	Doc:      "The retention policy, named default, limits the age and size of the history.",
+	Example:  "name: default\nevents:\n  days: 400\n  max_mib: 10240\n  rules:\n    - {severities: [debug], days: 7}",
 	Validate: (*HistoryPolicy).validate,
 	Columns:  []string{"event days", "event MiB", "rules", "run MiB", "archive"},
 	Row: func(p *HistoryPolicy) []string {

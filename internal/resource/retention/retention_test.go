@@ -47,7 +47,7 @@ func TestPurgeSelectsOnlyItsClass(t *testing.T) {
 	if !cutoffs.Expired(futago.KindSyslog, futago.SeverityDebug, 99) || cutoffs.Expired(futago.KindSyslog, futago.SeverityDebug, 100) || cutoffs.Expired(futago.KindSyslog, futago.SeverityInfo, 0) {
 		t.Errorf("got %v, want only debug events before 100", cutoffs)
 	}
-	for _, r := range []PurgeRequest{{}, {Before: now.AddDate(300, 0, 0)}, {Before: now, EventClass: EventClass{Severities: []string{"loud"}}}} {
+	for _, r := range []PurgeRequest{{}, {Before: now.AddDate(300, 0, 0)}, {Before: now, Severities: []string{"loud"}}} {
 		if r.Validate() == nil {
 			t.Errorf("%+v is accepted", r)
 		}

@@ -36,10 +36,8 @@ type Release struct {
 
 // Releases declares the kind.
 var Releases = resource.Declare(resource.Declaration[Release]{
-	Info: resource.Info{
-		Name: "tzdata-release", Plural: "tzdata-releases", Class: "tzdata", Write: futago.RoleOperator, Limit: 1,
-		Doc: "Time zone rules that replace the built-in ones while they are newer. futago tzdata load creates this.",
-	},
+	Name: "tzdata-release", Plural: "tzdata-releases", Class: "tzdata", Write: futago.RoleOperator, Limit: 1,
+	Doc: "Time zone rules that replace the built-in ones while they are newer. futago tzdata load creates this.",
 	Validate: func(r *Release) error {
 		if r.Version < BuiltIn {
 			return fmt.Errorf("version: %s is older than the built-in %s", r.Version, BuiltIn)

@@ -96,7 +96,7 @@ func (j *Journal) Ended(result *futago.RunResult, stopped bool) {
 	if j == nil {
 		return
 	}
-	end := Run{RunReceipt: futago.RunReceipt{Request: result.Request}, EndedAt: time.Now().UTC()}
+	end := Run{Request: result.Request, EndedAt: time.Now().UTC()}
 	if !stopped && !result.OutputIncomplete && result.End != futago.RunIndeterminate {
 		end.End, end.ExitCode, end.Signal = result.End, result.ExitCode, result.Signal
 	}

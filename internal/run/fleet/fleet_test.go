@@ -27,7 +27,7 @@ func (s script) Script(_ context.Context, node futago.FacilityID, text string, _
 }
 
 func TestWavesStopAtTheFirstFailure(t *testing.T) {
-	agents, nodes := []futago.AgentStatus{{Agent: futago.Agent{KnownAs: []string{"Down.example"}}}}, []futago.Node{{ID: "down"}}
+	agents, nodes := []futago.AgentStatus{{KnownAs: []string{"Down.example"}}}, []futago.Node{{ID: "down"}}
 	for _, id := range []futago.FacilityID{"new", "1", "2", "3", "4", "5"} {
 		nodes, agents = append(nodes, futago.Node{ID: id}), append(agents, futago.AgentStatus{Platform: futago.PlatformLinux, Serves: []futago.FacilityID{id}})
 	}

@@ -88,8 +88,10 @@ func (s EventLogs) events(ctx context.Context, log, options string) (events []Ev
 		for _, p := range flatten(cmp.Or(record.find("EventData"), record.find("UserData")), "") {
 			data = append(data, p.Value)
 		}
-		e := Event{Source: system.find("Provider").attribute("Name"), Message: cmp.Or(record.find("RenderingInfo", "Message").value(), strings.Join(data, "; "))}
-		e.Time = fmt.Sprintf("%.40s", system.find("TimeCreated").attribute("SystemTime"))
+		e := Event{
+			Source: system.find("Provider").attribute("Name"), Message: cmp.Or(record.find("RenderingInfo", "Message").value(), strings.Join(data, "; ")),
+			Time: fmt.Sprintf("%.40s", system.find("TimeCreated").attribute("SystemTime")),
+		}
 		e.ID, _ = strconv.Atoi(system.find("EventID").value())
 		e.Level, _ = strconv.Atoi(system.find("Level").value())
 		keywords, _ := strconv.ParseUint(system.find("Keywords").value(), 0, 64)

@@ -31,7 +31,7 @@ func (w *world) source() Source {
 		Silences: func(context.Context) ([]alert.Silence, error) { return w.silences, nil },
 		Calendars: func(context.Context) ([]futago.CalendarState, error) {
 			nightly := futago.Calendar{Name: "nightly", TimeZone: "UTC", Rules: []futago.CalendarRule{{Hours: []string{"02:00-03:00"}}}}
-			return []futago.CalendarState{{Calendar: nightly}, {Calendar: futago.Calendar{Name: "always", TimeZone: "UTC", Rules: []futago.CalendarRule{{}}}}}, nil
+			return []futago.CalendarState{{Calendar: nightly}, {Name: "always", TimeZone: "UTC", Rules: []futago.CalendarRule{{}}}}, nil
 		},
 		Nodes: func(context.Context) (*node.Index, error) {
 			return node.New([]futago.Node{{ID: "web1"}, {ID: "web2"}, {ID: "db1"}}, []futago.Scope{{ID: "WEB", Nodes: []futago.FacilityID{"web1", "web2"}}}), nil
@@ -51,13 +51,13 @@ func (w *world) source() Source {
 }
 
 func shop(current bool) *Visit {
-	return &Visit{Display: Display{Services: []Service{{Name: "Shop", On: "WEB"}}}, Current: current}
+	return &Visit{Services: []Service{{Name: "Shop", On: "WEB"}}, Current: current}
 }
 
 func TestStates(t *testing.T) {
 	now := time.Date(2027, 1, 31, 12, 0, 0, 0, time.UTC)
 	silence := func(node futago.FacilityID, from time.Duration) []alert.Silence {
-		return []alert.Silence{{Selector: alert.Selector{On: []futago.FacilityID{node}}, From: now.Add(from), Until: now.Add(from + time.Hour)}}
+		return []alert.Silence{{On: []futago.FacilityID{node}, From: now.Add(from), Until: now.Add(from + time.Hour)}}
 	}
 	const ok, down = alert.OK, alert.Critical
 	for _, c := range []struct {
@@ -101,7 +101,7 @@ func TestRecurringMaintenance(t *testing.T) {
 		{"always", 0, 0, 0, "partial outage"},
 		{"removed", 0, 0, 0, "partial outage"},
 	} {
-		s := alert.Silence{Selector: alert.Selector{On: []futago.FacilityID{"web2"}, Calendar: c.calendar}}
+		s := alert.Silence{On: []futago.FacilityID{"web2"}, Calendar: c.calendar}
 		if c.from != 0 {
 			s.From = day.Add(c.from)
 		}
@@ -131,7 +131,7 @@ func TestRandomSites(t *testing.T) {
 			w.verdicts = append(w.verdicts, priorities[r.IntN(len(priorities))])
 		}
 		for range r.IntN(3) {
-			s := alert.Silence{Selector: alert.Selector{On: []futago.FacilityID{futago.FacilityID(fmt.Sprint("web", 1+r.IntN(2)))}}, Until: now.Add(time.Hour)}
+			s := alert.Silence{On: []futago.FacilityID{futago.FacilityID(fmt.Sprint("web", 1+r.IntN(2)))}, Until: now.Add(time.Hour)}
 			if r.IntN(2) == 0 {
 				s.From = now.Add(minutes())
 			}

@@ -113,11 +113,9 @@ func (d *Display) references() []resource.Ref {
 
 // Displays declares the kind.
 var Displays = resource.Declare(resource.Declaration[Display]{
-	Info: resource.Info{
-		Name: "display", Plural: "displays", Class: "display", Write: futago.RoleOperator, Limit: 50,
-		Doc:     "A display is a wall or a status page that opens by its link, without a sign-in.",
-		Example: "name: shop\ntitle: Example Shop\nservices:\n  - {name: Web shop, on: SHOP, monitor: storefront}",
-	},
+	Name: "display", Plural: "displays", Class: "display", Write: futago.RoleOperator, Limit: 50,
+	Doc:        "A display is a wall or a status page that opens by its link, without a sign-in.",
+	Example:    "name: shop\ntitle: Example Shop\nservices:\n  - {name: Web shop, on: SHOP, monitor: storefront}",
 	Validate:   (*Display).validate,
 	Complete:   func(next, old *Display, _ string) { next.LinkSerial = cmp.Or(old.LinkSerial, rand.Text()[:10]) },
 	References: (*Display).references,

@@ -14,7 +14,7 @@ const classUser record.Class[futago.User] = access.ClassUser
 
 // Users declares local users.
 var Users = resource.Declare(resource.Declaration[futago.User]{
-	Info:       resource.Info{Name: "user", Plural: "users", Class: string(classUser), Write: futago.RoleAdmin, Limit: resource.Unlimited, OwnRoutes: true},
+	Name: "user", Plural: "users", Class: string(classUser), Write: futago.RoleAdmin, Limit: resource.Unlimited, OwnRoutes: true,
 	References: func(u *futago.User) []resource.Ref { return access.RoleRefs("role", u.Role) },
 	Check: func(ctx context.Context, r record.Reader, old, next *futago.User) error {
 		if old == nil || !old.Administers() || next != nil && next.Administers() {
@@ -30,6 +30,6 @@ var Users = resource.Declare(resource.Declaration[futago.User]{
 
 // Tokens declares API tokens.
 var Tokens = resource.Declare(resource.Declaration[futago.Token]{
-	Info:       resource.Info{Name: "token", Plural: "tokens", Class: "token", Write: futago.RoleAdmin, Limit: resource.Unlimited, OwnRoutes: true, Key: "id"},
+	Name: "token", Plural: "tokens", Class: "token", Write: futago.RoleAdmin, Limit: resource.Unlimited, OwnRoutes: true, Key: "id",
 	References: func(t *futago.Token) []resource.Ref { return access.RoleRefs("role", t.Role) },
 })

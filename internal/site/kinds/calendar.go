@@ -15,12 +15,10 @@ import (
 
 // Calendars declares calendars.
 var Calendars = resource.Declare(resource.Declaration[futago.Calendar]{
-	Info: resource.Info{
-		Name: "calendar", Plural: "calendars", Class: resource.ClassCalendar, Write: futago.RoleOperator,
-		Doc: `Days are strings like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". ` +
-			"The calendars that it names must exist.",
-		Example: "name: office\ntime_zone: Asia/Tokyo\nrules:\n  - {days: business day, hours: 09:00-17:30}",
-	},
+	Name: "calendar", Plural: "calendars", Class: resource.ClassCalendar, Write: futago.RoleOperator,
+	Doc: `Days are strings like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". ` +
+		"The calendars that it names must exist.",
+	Example: "name: office\ntime_zone: Asia/Tokyo\nrules:\n  - {days: business day, hours: 09:00-17:30}",
 	Validate: func(c *futago.Calendar) error { // stores the spellings that every release reads
 		for _, r := range c.Rules {
 			for i := range r.Days {

@@ -26,7 +26,7 @@ const (
 
 // Groups declares failover groups. Jobs name their virtual services as GROUP or GROUP/RESOURCE.
 var Groups = resource.Declare(resource.Declaration[futago.Group]{
-	Info:     resource.Info{Name: "group", Plural: "groups", Class: "group", Write: futago.RoleAdmin, Limit: limits.Groups, Alias: "virtual service", OwnRoutes: true},
+	Name: "group", Plural: "groups", Class: "group", Write: futago.RoleAdmin, Limit: limits.Groups, Alias: "virtual service", OwnRoutes: true,
 	Validate: (*futago.Group).Validate,
 	Parts: func(g *futago.Group) (names []string) {
 		for _, r := range g.Resources {

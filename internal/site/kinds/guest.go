@@ -12,11 +12,9 @@ import (
 // Guests declares the wanted probes of virtual machines. A probe is code in a guest's
 // kernel, so only admins may change them.
 var Guests = resource.Declare(resource.Declaration[guest.Guest]{
-	Info: resource.Info{
-		Name: "guest", Plural: "guests", Class: "guest", Write: futago.RoleAdmin, Limit: 2000,
-		Doc:     "The probes that a virtual machine's host keeps loaded in it. The name is that of the machine's node.",
-		Example: "name: web1\nhypervisor: KVM\nprobes:\n  - {name: nginx, process: {names: [nginx]}}\n  - {name: memory, memory: {}}",
-	},
+	Name: "guest", Plural: "guests", Class: "guest", Write: futago.RoleAdmin, Limit: 2000,
+	Doc:      "The probes that a virtual machine's host keeps loaded in it. The name is that of the machine's node.",
+	Example:  "name: web1\nhypervisor: KVM\nprobes:\n  - {name: nginx, process: {names: [nginx]}}\n  - {name: memory, memory: {}}",
 	Validate: (*guest.Guest).Validate,
 	References: func(g *guest.Guest) []resource.Ref {
 		return []resource.Ref{

@@ -15,7 +15,7 @@ import (
 
 // JobQueues declares job queues.
 var JobQueues = resource.Declare(resource.Declaration[futago.JobQueue]{
-	Info: resource.Info{Name: "job queue", Plural: "job-queues", Class: "job queue", Write: futago.RoleOperator, Limit: resource.Unlimited, OwnRoutes: true},
+	Name: "job queue", Plural: "job-queues", Class: "job queue", Write: futago.RoleOperator, Limit: resource.Unlimited, OwnRoutes: true,
 })
 
 // JobSecretPrefix precedes the plain text of what is sealed for jobs. An order opens nothing else.
@@ -23,10 +23,8 @@ const JobSecretPrefix = "job: "
 
 // JobUnits declares job units. The manager validates them before it seals their secrets.
 var JobUnits = resource.Declare(resource.Declaration[futago.JobUnit]{
-	Info: resource.Info{
-		Name: "job unit", Plural: "jobs", Class: resource.ClassJobUnit, Write: futago.RoleOperator, Limit: resource.Unlimited,
-		Alias: resource.ClassJob, OwnRoutes: true, Key: "id", SealPrefix: JobSecretPrefix,
-	},
+	Name: "job unit", Plural: "jobs", Class: resource.ClassJobUnit, Write: futago.RoleOperator, Limit: resource.Unlimited,
+	Alias: resource.ClassJob, OwnRoutes: true, Key: "id", SealPrefix: JobSecretPrefix,
 	Estimate: estimateUnit, Patterns: unitPatterns,
 	Parts: func(u *futago.JobUnit) (names []string) {
 		eachJob(&u.Job, func(j *futago.Job) { names = append(names, string(u.ID+"/"+j.ID)) })
@@ -97,7 +95,7 @@ func conditionRefs(c *futago.JobCondition) (refs []resource.Ref) {
 
 // Triggers declares triggers. The manager checks that one fits its unit.
 var Triggers = resource.Declare(resource.Declaration[futago.Trigger]{
-	Info:     resource.Info{Name: "trigger", Plural: "triggers", Class: "trigger", Write: futago.RoleOperator, Limit: limits.Triggers, OwnRoutes: true},
+	Name: "trigger", Plural: "triggers", Class: "trigger", Write: futago.RoleOperator, Limit: limits.Triggers, OwnRoutes: true,
 	Estimate: estimateTrigger, Patterns: triggerPatterns,
 	// Apply stores no trigger without its unit and calendar.
 	References: func(t *futago.Trigger) []resource.Ref {

@@ -15,11 +15,9 @@ import (
 
 // Pairs declares the pairs of nodes that run failover groups. Groups run as root there, so only admins define them.
 var Pairs = resource.Declare(resource.Declaration[groupdef.Pair]{
-	Info: resource.Info{
-		Name: "pair", Plural: "pairs", Class: groupdef.PairClass, Write: futago.RoleAdmin, Limit: limits.Pairs,
-		Doc:     "Two Linux nodes that run failover groups, with the managers as their tie-breaker. Each must opt in with futago groups enable.",
-		Example: "name: files\nnodes: [fs1, fs2]",
-	},
+	Name: "pair", Plural: "pairs", Class: groupdef.PairClass, Write: futago.RoleAdmin, Limit: limits.Pairs,
+	Doc:         "Two Linux nodes that run failover groups, with the managers as their tie-breaker. Each must opt in with futago groups enable.",
+	Example:     "name: files\nnodes: [fs1, fs2]",
 	Validate:    (*groupdef.Pair).Validate,
 	ValidateAll: disjointPairs,
 	References: func(p *groupdef.Pair) (refs []resource.Ref) {

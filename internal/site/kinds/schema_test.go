@@ -154,7 +154,7 @@ type sample struct {
 	} `json:"untagged,omitzero"`
 }
 
-var samples = resource.Declare(resource.Declaration[sample]{Info: resource.Info{Name: "sample", Plural: "samples", Class: "sample"}})
+var samples = resource.Declare(resource.Declaration[sample]{Name: "sample", Plural: "samples", Class: "sample"})
 
 func TestSchema_FindsFaults(t *testing.T) {
 	got := schemaFaults([]string{"samples", "samples.name", "samples.colour", "samples.colour=red", "samples.gone"}, samples)

@@ -133,7 +133,7 @@ func TestSecretsStayWithTheirTarget(t *testing.T) {
 func TestStoredCredentialsAreSealedOnce(t *testing.T) {
 	const doc = `{"name":"m","on":"WEB","http":{"url":"http://a/?token=hunter2","headers":{"X-Api-Key":"hunter2"}}}`
 	k := kinds.At("/api/v1/monitors")
-	db := &oneObject{Doc: record.Doc{Class: k.Describe().Class, Name: "m", Value: []byte(doc)}}
+	db := &oneObject{Class: k.Describe().Class, Name: "m", Value: []byte(doc)}
 	sealed, err := db.catalog().SealStored(t.Context(), k)
 	if err != nil || len(sealed) != 1 || strings.Contains(string(sealed[0].Value), "hunter2") {
 		t.Fatalf("sealed: %s, %v", sealed, err)

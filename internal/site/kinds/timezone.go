@@ -22,11 +22,9 @@ import (
 
 // Sites declares the one object that has the site's time zone.
 var Sites = resource.Declare(resource.Declaration[sitezone.Site]{
-	Info: resource.Info{
-		Name: "site", Plural: "sites", Class: string(sitezone.Class), Write: futago.RoleAdmin, Limit: 1, Since: clusterversion.V9,
-		Doc:     "The site, named default, has the time zone of whatever names none.",
-		Example: "name: default\ntime_zone: Asia/Tokyo",
-	},
+	Name: "site", Plural: "sites", Class: string(sitezone.Class), Write: futago.RoleAdmin, Limit: 1, Since: clusterversion.V9,
+	Doc:     "The site, named default, has the time zone of whatever names none.",
+	Example: "name: default\ntime_zone: Asia/Tokyo",
 	Validate: func(s *sitezone.Site) error {
 		if s.Name != sitezone.SiteName {
 			return futago.Errorf(futago.CodeInvalid, "name: must be %q", sitezone.SiteName)

@@ -20,7 +20,7 @@ func largeSite(size int) (from situation.Source, names map[situation.Kind][]stri
 	now := time.Date(2027, 1, 5, 3, 0, 0, 0, time.UTC)
 	var nodes []futago.Node
 	var monitors []monitoring.Monitor
-	silences := []alert.Silence{{Name: "one-check", Selector: alert.Selector{Alerts: []string{"shared-0-0"}}, Until: now.Add(time.Hour)}}
+	silences := []alert.Silence{{Name: "one-check", Alerts: []string{"shared-0-0"}, Until: now.Add(time.Hour)}}
 	scopes, uses := make([]futago.Scope, size/perScope), make([][]monitoring.NodeUse, size/perScope)
 	names = map[situation.Kind][]string{}
 	for i := range size {
@@ -31,7 +31,7 @@ func largeSite(size int) (from situation.Source, names map[situation.Kind][]stri
 		uses[scope] = append(uses[scope], monitoring.NodeUse{Node: id, Paused: paused})
 		monitors = append(monitors, monitoring.Monitor{Name: fmt.Sprint("own-", i), On: id, Disabled: paused})
 		if i%50 == 0 {
-			silences = append(silences, alert.Silence{Name: string(id), Selector: alert.Selector{On: []futago.FacilityID{id}}, Until: now.Add(time.Hour)})
+			silences = append(silences, alert.Silence{Name: string(id), On: []futago.FacilityID{id}, Until: now.Add(time.Hour)})
 		}
 	}
 	for i := range scopes {

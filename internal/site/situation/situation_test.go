@@ -38,12 +38,12 @@ func newSource(t *testing.T, silences ...string) situation.Source {
 	return situation.Source{
 		Now: func() time.Time { return now }, Whole: true, Silences: listed(stored...),
 		Nodes:     func(context.Context) (*node.Index, error) { return nodes, nil },
-		Calendars: listed(futago.CalendarState{Calendar: futago.Calendar{Name: "closed"}}),
+		Calendars: listed(futago.CalendarState{Name: "closed"}),
 		Hosts:     listed(futago.GroupHostState{Host: "a", Maintenance: &futago.Maintenance{Until: now}}),
 		Monitors:  listed(monitoring.Monitor{Name: "disk", On: "DB"}),
 		Units:     listed(futago.JobUnitHead{ID: "tidy"}),
 		Unit: func(context.Context, futago.JobID) (futago.JobUnit, error) {
-			return futago.JobUnit{Job: futago.Job{Jobs: []futago.Job{{On: "web1"}}}}, nil
+			return futago.JobUnit{Jobs: []futago.Job{{On: "web1"}}}, nil
 		},
 	}
 }

@@ -29,9 +29,9 @@ func wantStates(t *testing.T, from situation.Source, kind situation.Kind, want m
 func TestStatesOfTriggers(t *testing.T) {
 	from := newSource(t, `"on":["ALL"]`)
 	from.Triggers = listed(
-		futago.TriggerStatus{Trigger: futago.Trigger{Name: "nightly"}},
-		futago.TriggerStatus{Trigger: futago.Trigger{Name: "off", Disabled: true}, Problem: "no unit"},
-		futago.TriggerStatus{Trigger: futago.Trigger{Name: "broken"}, Problem: "no unit"})
+		futago.TriggerStatus{Name: "nightly"},
+		futago.TriggerStatus{Name: "off", Disabled: true, Problem: "no unit"},
+		futago.TriggerStatus{Name: "broken", Problem: "no unit"})
 	wantStates(t, from, situation.Triggers, map[string]string{"nightly": "active", "off": "paused", "broken": "failing"})
 }
 
@@ -42,7 +42,7 @@ func TestChannelIsOKOnlyAfterADelivery(t *testing.T) {
 		notify.Channel{Name: "former"}, notify.Channel{Name: "beat", Heartbeat: &notify.Heartbeat{}})
 	from.Routes = listed(alert.Route{Channels: []string{"mail", "chat"}, Escalate: []alert.Step{{Channels: []string{"pager"}}}})
 	from.Alerts = func(context.Context, alert.Query) (alert.Page, error) {
-		failing := alert.Alert{Subject: alert.Subject{Source: alert.FromSystem, Name: "channel-failing", Key: "chat"}}
+		failing := alert.Alert{Source: alert.FromSystem, Name: "channel-failing", Key: "chat"}
 		return alert.Page{Alerts: []alert.Alert{failing}}, nil
 	}
 	from.Delivered = func(context.Context, []string) (map[string]bool, error) {

@@ -125,7 +125,7 @@ type builder struct {
 
 // Read returns a page of the timeline.
 func Read(ctx context.Context, s Source, q Query) (Page, error) {
-	b := &builder{Source: s, Page: Page{Entries: []Entry{}}, limit: cmp.Or(q.Limit, defaultLimit)}
+	b := &builder{Source: s, Entries: []Entry{}, limit: cmp.Or(q.Limit, defaultLimit)}
 	if err := b.choose(ctx, q); err != nil {
 		return Page{}, err
 	}

@@ -206,7 +206,7 @@ func TestAroundAnAlert(t *testing.T) {
 	lines := func(at time.Time) []alert.Entry {
 		return []alert.Entry{{At: at, Text: "raised", Priority: alert.Critical}, {At: at, Text: "sent", Delivery: 1}, {At: at.Add(2 * time.Hour), Text: "taken", Request: "r"}}
 	}
-	own := alert.Alert{ID: 1, Subject: alert.Subject{Node: "web1"}, Since: start, History: lines(start)}
+	own := alert.Alert{ID: 1, Node: "web1", Since: start, History: lines(start)}
 	near, far := alert.Alert{ID: 2, History: lines(start.Add(-time.Minute))}, alert.Alert{ID: 3, History: lines(start.Add(-20 * time.Minute))}
 	s := site()
 	s.Alert = func(context.Context, uint64) (alert.Alert, error) { return own, nil }
@@ -252,7 +252,7 @@ func TestChangesOfAFormerScope(t *testing.T) {
 			departure,
 			change(30, "monitors/earlier", `{"name":"earlier","on":"WEB"}`, `{"name":"earlier","on":"WEB","every":"5s"}`))
 		s.Silences = func(context.Context) ([]alert.Silence, error) {
-			return []alert.Silence{{Name: "work", Selector: alert.Selector{On: []futago.FacilityID{"WEB"}}, From: ago(40), Until: ago(5)}}, nil
+			return []alert.Silence{{Name: "work", On: []futago.FacilityID{"WEB"}, From: ago(40), Until: ago(5)}}, nil
 		}
 		for _, limit := range []int{1, 100} {
 			var got []string

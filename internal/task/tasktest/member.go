@@ -103,7 +103,7 @@ func (s *Sim) found(database func(path string) error) {
 	}
 	_, link := raft.NewInmemTransport("founder")
 	link.Connect(raft.ServerAddress(A), s.members[A].process.Load().link)
-	s.Must(link.TimeoutNow(raft.ServerID(A), raft.ServerAddress(A), &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}, &raft.TimeoutNowResponse{}))
+	s.Must(link.TimeoutNow(raft.ServerID(A), raft.ServerAddress(A), &raft.TimeoutNowRequest{ProtocolVersion: raft.ProtocolVersionMax}, &raft.TimeoutNowResponse{}))
 }
 
 func (m *member) config() *raft.Config {

@@ -192,10 +192,11 @@ func playProvider(t *testing.T, r reply) (outcome string) {
 	}
 	remote, log, now := ssotest.New(t), &recordtest.Memory{}, time.Now()
 	audited := false
-	reviewer := sso.Reviewer{Ended: func(string, string) { audited = true }, Service: sso.Service{
+	reviewer := sso.Reviewer{
+		Ended:   func(string, string) { audited = true },
 		Records: log, Keys: clearKeys{}, Now: func() time.Time { return now }, Warn: func(cause string) { t.Log(cause) },
 		Write: func(ctx context.Context, fill func(*record.Batch) error) error { return sso.Write(ctx, log, fill) },
-	}}
+	}
 	must(reviewer.Write(t.Context(), func(b *record.Batch) error {
 		return sso.Providers.Records().Put(b, "sso", sso.Provider{
 			Name: "sso", Issuer: remote.URL, CA: remote.CA, ClientID: ssotest.ClientID, ClientSecret: resource.Secret(ssotest.ClientSecret),

@@ -14,7 +14,7 @@ func TestEvacuation_FailsUnlessMovableGroupsRunElsewhere(t *testing.T) {
 	on := func(host futago.MemberID, phase futago.GroupPhase) futago.GroupStatus {
 		g := futago.GroupStatus{Nodes: []futago.MemberID{"db1", "db2"}, State: futago.GroupState{Host: host, Wanted: true}}
 		g.Name, g.Pair = "db", "db"
-		g.On = []futago.GroupOnHostStatus{{Host: host, HeardAt: time.Now(), GroupOnHost: futago.GroupOnHost{Phase: phase}}}
+		g.On = []futago.GroupOnHostStatus{{Host: host, HeardAt: time.Now(), Phase: phase}}
 		return g
 	}
 	judged := func(verdict string) futago.GroupStatus {

@@ -13,7 +13,7 @@ func TestStateSinceIncludesARestart(t *testing.T) {
 	granted, restarted := time.Unix(100, 0), time.Unix(200, 0)
 	g := futago.GroupStatus{
 		State: futago.GroupState{Host: "a", Wanted: true, Since: granted},
-		On:    []futago.GroupOnHostStatus{{Host: "a", HeardAt: restarted, GroupOnHost: futago.GroupOnHost{Phase: futago.GroupRunning, Since: restarted}}},
+		On:    []futago.GroupOnHostStatus{{Host: "a", HeardAt: restarted, Phase: futago.GroupRunning, Since: restarted}},
 	}
 	if got := stateSince(&g); !got.Equal(restarted) {
 		t.Errorf("running since %v", got)

@@ -21,7 +21,7 @@ func businessDay(text string) (string, error) {
 
 // runDays starts a session for each day of --day.
 func (c *jobsRunCmd) runDays(e *cli.Env, cl *client.Client) (err error) {
-	req := batch.BusinessDays{JobStart: futago.JobStart{Unit: c.Unit, Job: c.Job, Variables: c.Set}, Time: c.Time, Trigger: c.Trigger, Skip: c.Skip, Again: c.Again, Missing: c.Missing, On: c.On}
+	req := batch.BusinessDays{Unit: c.Unit, Job: c.Job, Variables: c.Set, Time: c.Time, Trigger: c.Trigger, Skip: c.Skip, Again: c.Again, Missing: c.Missing, On: c.On}
 	first, last, several := strings.Cut(*c.Day, "..")
 	if req.Day, err = businessDay(first); err == nil && several {
 		req.LastDay, err = businessDay(last)

@@ -67,7 +67,7 @@ func (c *jobsRunCmd) offerUnfinished(e *cli.Env, cl *client.Client) (continued b
 	if c.Again || !cli.AtTerminal() {
 		return false, nil
 	}
-	days := preview(e, cl, batch.BusinessDays{JobStart: futago.JobStart{Unit: c.Unit, Job: c.Job, Variables: c.Set}}).Days
+	days := preview(e, cl, batch.BusinessDays{Unit: c.Unit, Job: c.Job, Variables: c.Set}).Days
 	if len(days) == 0 || days[0].Unfinished == "" {
 		return false, nil
 	}

@@ -33,12 +33,12 @@ func (*displayCreateCmd) Help() string {
 func (c *displayCreateCmd) Run(e *cli.Env) error {
 	d := display.Display{Name: c.Name, Title: c.Title, On: futago.FacilityID(c.On)}
 	for _, text := range c.Service {
-		at := strings.LastIndex(text, "=")
-		if at < 0 {
+		name, target, ok := strings.CutLast(text, "=")
+		if !ok {
 			return futago.Errorf(futago.CodeInvalid, "--service: %q has no node or scope", text).WithAction(`write it like "Web shop=WEB/storefront"`)
 		}
-		on, monitor, _ := strings.Cut(text[at+1:], "/")
-		d.Services = append(d.Services, display.Service{Name: text[:at], On: futago.FacilityID(on), Monitor: monitor})
+		on, monitor, _ := strings.Cut(target, "/")
+		d.Services = append(d.Services, display.Service{Name: name, On: futago.FacilityID(on), Monitor: monitor})
 	}
 	return cli.Call(e, func(cl *client.Client, out *display.Link) error {
 		path := cli.ObjectPath(display.Displays.Info, c.Name)

@@ -73,7 +73,7 @@ func (c *profileTestCmd) Run(e *cli.Env) error {
 			if err != nil {
 				return err
 			}
-			policy := monitoring.NewPolicy(&monitoring.Monitor{Check: monitoring.Check{SNMP: &monitoring.SNMP{Table: table}}})
+			policy := monitoring.NewPolicy(&monitoring.Monitor{SNMP: &monitoring.SNMP{Table: table}})
 			*out = append(*out, profileReading{table, reader.Profiles(), policy.Judge(result.Bounded())})
 		}
 		return nil

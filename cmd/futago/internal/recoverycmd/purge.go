@@ -44,7 +44,7 @@ func (c *purgeCmd) Run(e *cli.Env) error {
 		return futago.Errorf(futago.CodeInvalid, "nothing was deleted").WithAction("add --dry-run to count the events, or --yes to delete them")
 	}
 	req := retention.PurgeRequest{
-		EventClass: retention.EventClass{Kinds: c.Kind, Severities: c.Severities}, Before: before, DryRun: c.DryRun, NoArchive: c.NoArchive,
+		Kinds: c.Kind, Severities: c.Severities, Before: before, DryRun: c.DryRun, NoArchive: c.NoArchive,
 	}
 	return cli.Call(e, func(cl *client.Client, total *retention.PurgeResult) error {
 		for {

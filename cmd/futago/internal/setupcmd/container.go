@@ -226,8 +226,10 @@ func (c *containerRestoreCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	restore := recoverycmd.RestoreCmd{File: c.File, Placement: at, PassphraseFlag: c.PassphraseFlag, Yes: c.Yes}
-	restore.NoFloating = true // a container cannot take one
+	restore := recoverycmd.RestoreCmd{
+		File: c.File, Placement: at, PassphraseFlag: c.PassphraseFlag, Yes: c.Yes,
+		NoFloating: true,
+	} // a container cannot take one
 	if err := restore.Run(withoutOutput(e)); err != nil {
 		return err
 	}

@@ -54,12 +54,12 @@ func (c *SetupCmd) restore(e *cli.Env, cfg config.Config) error {
 	}
 	_, port, _ := net.SplitHostPort(cfg.ClusterListen) // validated
 	r := recoverycmd.RestoreCmd{
-		File:           c.File,
-		Placement:      hostconfig.Placement{Config: cli.DefaultConfig, Cluster: net.JoinHostPort(address.String(), port)},
-		PassphraseFlag: recoverycmd.PassphraseFlag{PassphraseFile: c.PassphraseFile},
+		File:   c.File,
+		Config: cli.DefaultConfig, Cluster: net.JoinHostPort(address.String(), port),
+		PassphraseFile: c.PassphraseFile,
 		RegisterFlags:  c.RegisterFlags,
-		SettingsFlags:  recoverycmd.SettingsFlags{Floating: c.Floating, NoFloating: c.NoFloating, Hooks: c.Hooks, Targets: c.Targets, Profile: c.Profile},
-		Witness:        c.Witness, Third: c.Third, NewKeys: c.NewKeys, DryRun: c.DryRun, Yes: c.Yes,
+		Floating:       c.Floating, NoFloating: c.NoFloating, Hooks: c.Hooks, Targets: c.Targets, Profile: c.Profile,
+		Witness: c.Witness, Third: c.Third, NewKeys: c.NewKeys, DryRun: c.DryRun, Yes: c.Yes,
 	}
 	if hostconfig.OnVirtualMachine(e.Ctx) {
 		r.DefaultProfile = config.VM

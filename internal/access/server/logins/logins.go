@@ -121,10 +121,10 @@ func (r Runner) testDirectory(ctx context.Context, d access.Directory, alerts *t
 func (r Runner) Sessions(ctx context.Context) {
 	r.Env.Loop(peer.WithDial(ctx, r.Dial), "single sign-on", func(ctx context.Context, replica *task.Replica) error {
 		log := r.Env.RecordLog(replica)
-		reviewer := sso.Reviewer{Service: sso.Service{
+		reviewer := sso.Reviewer{
 			Records: log, Keys: r.Keys, Now: r.Env.Now,
 			Write: func(ctx context.Context, fill func(*record.Batch) error) error { return sso.Write(ctx, log, fill) },
-		}}
+		}
 		reviewer.Ended = r.auditEnd
 		var test providerTest
 		return r.rounds(ctx, replica, providerFailing, func(alerts *task.Alerts) error {

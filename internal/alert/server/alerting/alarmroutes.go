@@ -75,7 +75,7 @@ func (a *alarmRoutes) save(path string) error {
 // config has the routes without their waits, because there is nothing to group, and
 // without job channels, because no job can start.
 func (a *alarmRoutes) config() *config {
-	c := &config{Config: alert.Config{Routes: slices.Clone(a.Routes), Silences: a.Silences, Calendars: a.compiled, Nodes: node.New(nil, nil)}}
+	c := &config{Routes: slices.Clone(a.Routes), Silences: a.Silences, Calendars: a.compiled, Nodes: node.New(nil, nil)}
 	c.setChannels(a.Channels)
 	people := func(channels []string) []string {
 		return slices.DeleteFunc(slices.Clone(channels), func(name string) bool { return c.Traits[name].Job })

@@ -76,7 +76,7 @@ func monitorEpisode(s *replicatest.Solo, m *monitoring.Monitor, what string, bad
 		for range max(m.Confirm, 1) {
 			for _, v := range state.Observe(policy, r) {
 				signals = append(signals, alert.Signal{
-					Subject:  alert.Subject{Source: alert.FromMonitor, Name: m.Name, Node: string(m.On), Key: v.Key, Concern: v.Concern},
+					Source: alert.FromMonitor, Name: m.Name, Node: string(m.On), Key: v.Key, Concern: v.Concern,
 					Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(), Detail: v.Detail, Exceeded: v.Exceeded,
 				})
 			}

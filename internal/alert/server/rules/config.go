@@ -30,7 +30,7 @@ func compile(d record.Doc) (*eventrule.Compiled, error) {
 
 // omit stands in for a suspended rule.
 func omit(d record.Doc) (*eventrule.Compiled, error) {
-	return &eventrule.Compiled{Rule: eventrule.Rule{Name: d.Name, Disabled: true}, Suspended: true}, nil
+	return &eventrule.Compiled{Name: d.Name, Disabled: true, Suspended: true}, nil
 }
 
 // watchConfig compiles each rule once.

@@ -66,7 +66,7 @@ func (w *estate) set(f func(*estateState)) {
 func runEstate(t *testing.T, play func(*estate)) {
 	t.Helper()
 	tasktest.Run(t, func(s *tasktest.Sim) {
-		w := &estate{polledSwitch: polledSwitch{Sim: s, ops: s.RouteAll()}}
+		w := &estate{Sim: s, ops: s.RouteAll()}
 		long := time.Now().Add(-100 * time.Hour)
 		w.state = estateState{down: map[string]bool{}, uplinkSpeed: 1e9, load: 30, minutes: 40, celsius: 25, booted: long, agentStarted: long}
 		w.state.presence = monitoring.Presence{Connected: true, Capable: true}

@@ -41,7 +41,7 @@ func TestRedundancyHasNoGraceAfterFencing(t *testing.T) {
 		lost              bool
 		maintenance, open int
 	}{{true, 0, 1}, {false, 0, 0}, {true, 1, 0}} {
-		w := &watch{Runner: Runner{PeerLost: func() bool { return c.lost }}, alerts: task.NewAlerts(nil)}
+		w := &watch{PeerLost: func() bool { return c.lost }, alerts: task.NewAlerts(nil)}
 		st := futago.ClusterStatus{Redundancy: futago.RedundancyNoSpare, Maintenance: make([]futago.Maintenance, c.maintenance)}
 		w.redundancy(st, time.Unix(0, 0))
 		if len(w.alerts.Open(redundancy)) != c.open {

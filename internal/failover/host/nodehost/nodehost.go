@@ -60,8 +60,8 @@ func Open(c Config, log *slog.Logger) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{
-		NodeLink: grouplink.NodeLink{Listen: c.Listen, Certificate: r.certificate},
-		route:    r, client: report.Over(r), log: log,
+		Listen: c.Listen, Certificate: r.certificate,
+		route: r, client: report.Over(r), log: log,
 		peerPath: filepath.Join(c.DataDir, peerFile), failed: make(chan struct{}, 1),
 	}
 	n.checks = health.New(health.Options{Logger: log, Checks: []health.Check{

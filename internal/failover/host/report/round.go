@@ -85,7 +85,7 @@ func (x *round) await(ctx context.Context, current *attempt, timeout time.Durati
 				return a
 			}
 		case <-ctx.Done():
-			return &attempt{Reply: groupdef.Reply{Err: ctx.Err()}}
+			return &attempt{Err: ctx.Err()}
 		}
 	}
 }

@@ -40,7 +40,7 @@ func (b *Balancer) assignRoles(directors []netip.Addr) (changed []futago.Facilit
 				continue
 			}
 			r := lb.Role{
-				Target: lb.Target{Service: v.name, Server: at}, Address: v.def.Address, Protocol: v.def.Protocol, Forwarding: v.def.Forwarding,
+				Service: v.name, Server: at, Address: v.def.Address, Protocol: v.def.Protocol, Forwarding: v.def.Forwarding,
 				Gateways: v.floating, Setup: v.def.Setup && !v.directs(n, directors), Process: v.def.Check.Process, Request: requests[v.name],
 			}
 			roles[n.ID], used[r.Target] = append(roles[n.ID], r), true

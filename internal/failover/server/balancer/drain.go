@@ -97,7 +97,7 @@ func toggle(b *record.Batch, service string, s server, who lb.Drain) error {
 		return nil
 	}
 	event("drained")
-	d := drain{Target: lb.Target{Service: service, Server: s.address}, Drain: who}
+	d := drain{Service: service, Server: s.address, Drain: who}
 	if s.fromScope {
 		d.Node = s.node
 	}

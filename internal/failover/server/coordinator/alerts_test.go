@@ -282,7 +282,7 @@ func recoverOnlyOnEvidence(t *testing.T, seeds int) {
 
 func TestGroupAlertsSurviveALeaderChangeAndAClear(t *testing.T) {
 	w := newWatch(task.NewAlerts(nil))
-	g := futago.GroupStatus{State: futago.GroupState{Wanted: true, Host: "a"}, On: []futago.GroupOnHostStatus{{Host: "b", GroupOnHost: futago.GroupOnHost{Unfit: "no link"}}}}
+	g := futago.GroupStatus{State: futago.GroupState{Wanted: true, Host: "a"}, On: []futago.GroupOnHostStatus{{Host: "b", Unfit: "no link"}}}
 	w.standby(described(g), nil)
 	g.On = nil
 	w.standby(described(g), nil)
@@ -329,12 +329,14 @@ func TestGroupStandbyRecoversOnlyOnEvidence(t *testing.T) {
 		{"link: down", func(g *futago.GroupStatus) { g.Monitors = nil }, alert.Removed},
 	} {
 		w := newWatch(task.NewAlerts(nil))
-		g := futago.GroupStatus{State: futago.GroupState{Wanted: true, Host: "a"}, On: []futago.GroupOnHostStatus{{Host: "b"}}}
-		g.Monitors = []futago.GroupMonitor{{Name: "link", Always: true}}
+		g := futago.GroupStatus{
+			State: futago.GroupState{Wanted: true, Host: "a"}, On: []futago.GroupOnHostStatus{{Host: "b"}},
+			Monitors: []futago.GroupMonitor{{Name: "link", Always: true}},
+		}
 		read := func(unfit string, reports ...int64) {
 			for _, at := range reports {
 				g.On[0].Unfit, g.On[0].HeardAt = unfit, time.Unix(at, 0)
-				w.standby(described(g), []futago.GroupStatus{{Group: futago.Group{Name: "db"}, State: futago.GroupState{Host: "b"}}})
+				w.standby(described(g), []futago.GroupStatus{{Name: "db", State: futago.GroupState{Host: "b"}}})
 			}
 		}
 		read(c.unfit, 1, 2)
@@ -364,13 +366,13 @@ func TestGroupStandbyNamesTheCurrentCause(t *testing.T) {
 
 func TestGroupStandbyFollowsASwapOfRoles(t *testing.T) {
 	w := newWatch(task.NewAlerts(nil))
-	g := futago.GroupStatus{Group: futago.Group{Name: "g", Monitors: []futago.GroupMonitor{{Name: "app", Always: true}}}}
+	g := futago.GroupStatus{Name: "g", Monitors: []futago.GroupMonitor{{Name: "app", Always: true}}}
 	for i, step := range []struct {
 		active      futago.MemberID
 		unfit, want string
 	}{{"b", "app: down", "host a cannot"}, {"a", "app: down", "host b cannot"}, {"b", "", "group g has moved to host b"}} {
 		g.State = futago.GroupState{Wanted: true, Host: step.active}
-		g.On = []futago.GroupOnHostStatus{{Host: step.active.Peer(), HeardAt: time.Now(), GroupOnHost: futago.GroupOnHost{Unfit: step.unfit}}}
+		g.On = []futago.GroupOnHostStatus{{Host: step.active.Peer(), HeardAt: time.Now(), Unfit: step.unfit}}
 		w.standby(described(g), nil)
 		w.standby(described(g), nil)
 		if len(w.alerts.Pending()) != i+1 || !strings.HasPrefix(w.alerts.Pending()[i].Message, step.want) {
@@ -383,7 +385,7 @@ func TestOutputOfAMonitorDoesNotDecideHowAnAlertEnds(t *testing.T) {
 	for _, stored := range []string{"with its fact", "as text"} {
 		w := newWatch(task.NewAlerts(nil))
 		g := futago.GroupStatus{
-			Group: futago.Group{Name: "wordy", Monitors: []futago.GroupMonitor{{Name: "db", Command: &futago.MonitorCommand{}}}},
+			Name: "wordy", Monitors: []futago.GroupMonitor{{Name: "db", Command: &futago.MonitorCommand{}}},
 			State: futago.GroupState{Wanted: true, Host: "a"},
 		}
 		on := futago.GroupOnHost{Phase: futago.GroupBroken, Monitor: "db", Problem: "replication monitor thread failed"}

@@ -13,7 +13,7 @@ func TestUnlinkedNeedsBothHostsToReport(t *testing.T) {
 	now := time.Now()
 	for silence, want := range map[time.Duration]bool{time.Second: true, time.Minute: false} {
 		g := futago.GroupStatus{State: futago.GroupState{Host: "a"}, On: []futago.GroupOnHostStatus{
-			{Host: "a", HeardAt: now, GroupOnHost: futago.GroupOnHost{Unlinked: "timeout"}},
+			{Host: "a", HeardAt: now, Unlinked: "timeout"},
 			{Host: "b", HeardAt: now.Add(-silence)},
 		}}
 		got := Unlinked([]futago.GroupStatus{g})["a"]

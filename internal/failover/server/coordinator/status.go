@@ -148,7 +148,7 @@ func (s *Status) Fill(st *futago.GroupStatus) {
 		if !pair.Has(h.Host) {
 			continue
 		}
-		on := futago.GroupOnHostStatus{Host: h.Host, HeardAt: h.HeardAt, GroupOnHost: futago.GroupOnHost{Group: st.Name, Phase: futago.GroupStopped}}
+		on := futago.GroupOnHostStatus{Host: h.Host, HeardAt: h.HeardAt, Group: st.Name, Phase: futago.GroupStopped}
 		i := s.reportOf(h.Host, st.Name)
 		if i >= 0 {
 			on = s.On[i]

@@ -15,7 +15,7 @@ func TestSilentHostCannotTakeOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := Coordinator{managers: pair{world: placement.World{Leader: "a", Elected: time.Now(), Lease: 3 * time.Second}}}
 		check := func(when string, want bool, hosts ...futago.MemberID) {
-			g, s := futago.GroupStatus{Group: futago.Group{Name: "files", Hosts: hosts}, State: futago.GroupState{Wanted: true, Host: "a"}}, c.Status()
+			g, s := futago.GroupStatus{Name: "files", Hosts: hosts, State: futago.GroupState{Wanted: true, Host: "a"}}, c.Status()
 			s.Fill(&g)
 			if slices.ContainsFunc(g.On, func(on futago.GroupOnHostStatus) bool { return on.Unfit != "" }) != want {
 				t.Errorf("%s: %+v", when, g.On)
@@ -48,7 +48,7 @@ func TestReasonFollowsTheHostsReport(t *testing.T) {
 	} {
 		for phase, want := range map[futago.GroupPhase]string{futago.GroupStarting: c[0], futago.GroupBroken: c[0], futago.GroupRunning: c[1]} {
 			g := futago.GroupStatus{State: futago.GroupState{Wanted: true, Host: "b", Why: c[0]}}
-			s := Status{Hosts: []HostContact{{Host: "b"}}, On: []futago.GroupOnHostStatus{{Host: "b", HeardAt: time.Now(), GroupOnHost: futago.GroupOnHost{Phase: phase}}}}
+			s := Status{Hosts: []HostContact{{Host: "b"}}, On: []futago.GroupOnHostStatus{{Host: "b", HeardAt: time.Now(), Phase: phase}}}
 			s.Fill(&g)
 			if g.State.Why != want {
 				t.Errorf("%s: got %q, want %q", phase, g.State.Why, want)
@@ -72,7 +72,7 @@ func TestExcludedStandbyIsUnfit(t *testing.T) {
 		"failed":      {failure: futago.GroupFailure{Host: "b", At: now, Why: "no disk"}}, // it ranks lower, but takes over
 	} {
 		st := futago.GroupStatus{
-			Group: futago.Group{Name: "files"},
+			Name:  "files",
 			State: futago.GroupState{Group: "files", Wanted: true, Host: "a", Failed: []futago.GroupFailure{x.failure}},
 		}
 		var c Coordinator

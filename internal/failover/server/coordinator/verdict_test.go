@@ -29,7 +29,7 @@ func TestExitedCommandRaisesGroupDown(t *testing.T) {
 			smb := futago.ResourceOnHost{Name: "smb", Phase: futago.GroupRunning, Verdict: verdict, Problem: c.problem}
 			on := futago.GroupOnHost{Phase: futago.GroupRunning, Resources: []futago.ResourceOnHost{smb}}
 			w.update([]futago.GroupStatus{{
-				Group: futago.Group{Name: "g"}, State: futago.GroupState{Host: "a", Wanted: true},
+				Name: "g", State: futago.GroupState{Host: "a", Wanted: true},
 				On: []futago.GroupOnHostStatus{{Host: "a", HeardAt: now, GroupOnHost: on}},
 			}}, now)
 		}

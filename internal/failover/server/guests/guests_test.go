@@ -68,7 +68,7 @@ func TestSimRecordsAreStoredOnce(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		define(s)
 		record := func(number uint64, text string) guest.Report {
-			return guest.Report{Stream: "s", Number: number, Events: []guest.Event{{Guest: "vm", At: time.Now(), Record: guest.Record{Probe: "disk", Text: text}}}}
+			return guest.Report{Stream: "s", Number: number, Events: []guest.Event{{Guest: "vm", At: time.Now(), Probe: "disk", Text: text}}}
 		}
 		report(s, manager, record(1, "once"), false)
 		s.Kill(s.Leader().Env.Member)

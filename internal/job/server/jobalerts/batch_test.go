@@ -135,7 +135,7 @@ func TestSimPlannedDayIsNotRunTwice(t *testing.T) {
 		setTrigger(s, "{name: t, start: {unit: u}, schedule: {cron: '0 17 * * *'}}")
 		due := time.Now().UTC().Truncate(24 * time.Hour).Add(41 * time.Hour)
 		want := func(day, now time.Time, refused bool) {
-			req := batch.BusinessDays{JobStart: futago.JobStart{Unit: "u"}, Day: day.Format(time.DateOnly)}
+			req := batch.BusinessDays{Unit: "u", Day: day.Format(time.DateOnly)}
 			if _, err := scheduler.ManualStarts(s.Context(), s.Replica(), req, now); (err != nil) != refused {
 				s.Errorf("%s at %s: %v", req.Day, now, err)
 			}

@@ -295,7 +295,7 @@ func TestSimEventsOfAnOutageAreTold(t *testing.T) {
 		s.AddNodes("n1")
 		s.Set(alert.Dependencies, `{"name":"own","on":["n1"],"parents":["n1"],"alerts":["port"]}`)
 		time.Sleep(time.Second)
-		down, logged := problem("", alert.Critical), alert.Signal{Subject: alert.Subject{Source: alert.FromRule, Name: "log", Node: "n1"}, Priority: alert.Warning}
+		down, logged := problem("", alert.Critical), alert.Signal{Source: alert.FromRule, Name: "log", Node: "n1", Priority: alert.Warning}
 		down.Node = "n1"
 		raise(s, down)
 		raise(s, logged)

@@ -36,7 +36,7 @@ func (g *RepairGate) Check(ctx context.Context, env task.Env, replica *task.Repl
 	if !found || open.State != futago.RunStateOrdered || open.Batch.Order.Session == "" {
 		return nil
 	}
-	w := &watch{Runner: Runner{Env: env}, replica: replica}
+	w := &watch{Env: env, replica: replica}
 	r, err := g.repairOf(ctx, w.session, open.Batch.Order.Session)
 	if err == nil && r.alert != 0 {
 		_, err = w.withdrawIfOver(ctx, r)

@@ -301,7 +301,7 @@ func (r *round) jobEvent(ctx context.Context, event *futago.Event) (handled bool
 		s.reported = &failure{e.job, e.status, e.At, e.end()}
 	}
 	if s.whole == nil && s.reported != nil {
-		lost := work.JobRecord{Job: e.job, At: e.At, Result: work.Result{Status: e.status, Session: s.id}}
+		lost := work.JobRecord{Job: e.job, At: e.At, Status: e.status, Session: s.id}
 		x := work.NewLost(s.unit, "", lost)
 		return true, r.update(ctx, x, nil, func() error { return r.raise(ctx, s, x, []failure{*s.reported}, true) })
 	}

@@ -57,7 +57,7 @@ type conversion struct {
 
 func newConversion(ctx context.Context, m task.Migrating, names ...string) (conversion, error) {
 	alerts, err := m.Replica.Alerts(ctx, nil, names...)
-	w := &watch{Runner: Runner{Env: m.Env}, replica: m.Replica, alerts: alerts}
+	w := &watch{Env: m.Env, replica: m.Replica, alerts: alerts}
 	return conversion{&round{watch: w, changed: map[string]*work.Record{}}, m.Env.RecordLog(m.Replica)}, err
 }
 
@@ -145,7 +145,7 @@ func (c conversion) convertFailures(ctx context.Context, s alert.Subject) error 
 				return err
 			}
 			if x == nil {
-				x = work.NewLost(unit, f.Day, work.JobRecord{Job: f.Job, At: f.At, Result: work.Result{Status: f.Status, Session: id}})
+				x = work.NewLost(unit, f.Day, work.JobRecord{Job: f.Job, At: f.At, Status: f.Status, Session: id})
 			}
 			if c.active[x.ID] != nil && x.Alerts.Priority != "" {
 				continue

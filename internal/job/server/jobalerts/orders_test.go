@@ -44,11 +44,11 @@ func TestSimNarrowedStart(t *testing.T) {
 		setUpScopes(s)
 		setUnit(s, "{id: report, jobs: [{id: send, on: db1, when: {unit: patch, within: 1h}, run: {command: send}}]}")
 		start := func(day string, on ...futago.FacilityID) string {
-			id, err := byHand(s, batch.BusinessDays{JobStart: futago.JobStart{Unit: "patch"}, Day: day, On: on})
+			id, err := byHand(s, batch.BusinessDays{Unit: "patch", Day: day, On: on})
 			s.Must(err)
 			return id
 		}
-		if _, err := byHand(s, batch.BusinessDays{JobStart: futago.JobStart{Unit: "patch"}, On: []futago.FacilityID{"other"}}); futago.CodeOf(err) != futago.CodeInvalid {
+		if _, err := byHand(s, batch.BusinessDays{Unit: "patch", On: []futago.FacilityID{"other"}}); futago.CodeOf(err) != futago.CodeInvalid {
 			s.Errorf("a node outside the unit's scopes: %v", err)
 		}
 		waiting := startSession(s, "report")
@@ -78,7 +78,7 @@ func TestSimStartLater(t *testing.T) {
 		jobs, at := s.Services().Jobs, time.Now().Add(10*time.Minute).Truncate(time.Second)
 		var triggers []string
 		for range 2 {
-			out, err := jobs.StartDays(s.Context(), tasktest.Actor(), batch.BusinessDays{JobStart: futago.JobStart{Unit: "patch"}, At: at, On: []futago.FacilityID{"web2"}})
+			out, err := jobs.StartDays(s.Context(), tasktest.Actor(), batch.BusinessDays{Unit: "patch", At: at, On: []futago.FacilityID{"web2"}})
 			s.Must(err)
 			triggers = append(triggers, out.Trigger)
 		}
@@ -105,7 +105,7 @@ func TestSimStartLater(t *testing.T) {
 
 func TestSimStartLaterIsNeverDropped(t *testing.T) {
 	later := func(s *tasktest.Sim, after time.Duration, on futago.FacilityID) {
-		req := batch.BusinessDays{JobStart: futago.JobStart{Unit: "patch"}, At: time.Now().Add(after), On: []futago.FacilityID{on}}
+		req := batch.BusinessDays{Unit: "patch", At: time.Now().Add(after), On: []futago.FacilityID{on}}
 		_, err := s.Services().Jobs.StartDays(s.Context(), tasktest.Actor(), req)
 		s.Must(err)
 	}

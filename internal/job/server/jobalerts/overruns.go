@@ -139,7 +139,7 @@ func (r *round) stalledFiles(ctx context.Context, overdue map[string]bool) error
 	}
 	for unit, said := range r.jobs.stalledFiles {
 		overdue[string(unit)] = true
-		r.raiseDelay(string(unit), &futago.SessionHead{SessionStart: futago.SessionStart{Unit: unit}}, said)
+		r.raiseDelay(string(unit), &futago.SessionHead{Unit: unit}, said)
 	}
 	return nil
 }

@@ -332,7 +332,7 @@ func TestSimAlertsAndDaysOfRelease040(t *testing.T) {
 		wantNotices(s, ops, "job-not-started", "removed")
 		skipDays(s, 40)
 		time.Sleep(20 * time.Second)
-		req := batch.BusinessDays{JobStart: futago.JobStart{Unit: "daily"}, Day: "2026-11-30", LastDay: "2026-12-03", Missing: true}
+		req := batch.BusinessDays{Unit: "daily", Day: "2026-11-30", LastDay: "2026-12-03", Missing: true}
 		out, err := s.Services().Jobs.StartDays(s.Context(), tasktest.Actor(), req)
 		if err != nil || out.ID != "" || !strings.Contains(out.Days[0].Note, "no longer known") || !strings.Contains(out.Days[1].Note, "nothing is owed") {
 			s.Errorf("got %+v and %v, want one day that is not known and three that are done", out, err)

@@ -226,7 +226,7 @@ func (n *nights) edit() {
 // billByHand gives the unit bill a past date as a variable, and returns that date.
 func (n *nights) billByHand() string {
 	date := time.Now().UTC().AddDate(0, 0, -2).Format(time.DateOnly)
-	id, err := byHand(n.Sim, batch.BusinessDays{JobStart: futago.JobStart{Unit: "bill", Variables: map[string]string{"date": date}}})
+	id, err := byHand(n.Sim, batch.BusinessDays{Unit: "bill", Variables: map[string]string{"date": date}})
 	n.Must(err)
 	play(n.Sim, id)
 	return date
@@ -234,7 +234,7 @@ func (n *nights) billByHand() string {
 
 func (n *nights) wantNoneMissing(unit futago.JobID, days ...string) {
 	for _, day := range days {
-		id, err := byHand(n.Sim, batch.BusinessDays{JobStart: futago.JobStart{Unit: unit}, Day: day, Missing: true})
+		id, err := byHand(n.Sim, batch.BusinessDays{Unit: unit, Day: day, Missing: true})
 		if id != "" || err != nil {
 			n.Fatalf("--missing of %s for %s: got session %q and %v, want neither", unit, day, id, err)
 		}

@@ -372,7 +372,7 @@ func TestSimRunByHandWarns(t *testing.T) {
 		problemSite(s, datedUnit)
 		run := func() string {
 			return warningsOf(s, func(ctx context.Context) error {
-				_, err := s.Services().Jobs.StartDays(ctx, tasktest.Actor(), batch.BusinessDays{JobStart: futago.JobStart{Unit: "u"}})
+				_, err := s.Services().Jobs.StartDays(ctx, tasktest.Actor(), batch.BusinessDays{Unit: "u"})
 				return err
 			})
 		}

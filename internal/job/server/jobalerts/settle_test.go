@@ -73,13 +73,13 @@ func TestSimMissingDaysAfterAnEditOfTheTrigger(t *testing.T) {
 		earlier batch.BusinessDays // what selects the earlier runs
 	}{
 		"time":      {fmt.Sprintf(trigger, "t", "old", 18), batch.BusinessDays{Time: "17:00"}},
-		"variables": {fmt.Sprintf(trigger, "t", "new", 17), batch.BusinessDays{JobStart: futago.JobStart{Variables: map[string]string{"R": "old"}}}},
+		"variables": {fmt.Sprintf(trigger, "t", "new", 17), batch.BusinessDays{Variables: map[string]string{"R": "old"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {
 				setChain(s)
 				setTrigger(s, fmt.Sprintf(trigger, "t", "old", 17))
-				req := batch.BusinessDays{JobStart: futago.JobStart{Unit: "u"}}
+				req := batch.BusinessDays{Unit: "u"}
 				for i, failing := range []string{"", "b n2"} {
 					req.Day = fmt.Sprint("2026-12-2", i)
 					id, err := byHand(s, req)

@@ -74,7 +74,7 @@ func raise(s *tasktest.Sim, signals ...alert.Signal) {
 }
 
 func problem(key string, p alert.Priority) alert.Signal {
-	return alert.Signal{Subject: alert.Subject{Source: alert.FromSystem, Name: "port", Key: key}, Priority: p}
+	return alert.Signal{Source: alert.FromSystem, Name: "port", Key: key, Priority: p}
 }
 
 func TestSimLongMessageKeepsItsSession(t *testing.T) {

@@ -210,7 +210,7 @@ func playStep(s *tasktest.Sim, ids map[string]string, step string) {
 
 func parseRun(words []string) batch.BusinessDays {
 	unit, job, _ := strings.Cut(words[0], "/")
-	req := batch.BusinessDays{JobStart: futago.JobStart{Unit: futago.JobID(unit), Job: futago.JobID(job), Variables: map[string]string{}}}
+	req := batch.BusinessDays{Unit: futago.JobID(unit), Job: futago.JobID(job), Variables: map[string]string{}}
 	for _, word := range words[1:] {
 		switch name, value, _ := strings.Cut(word, "="); {
 		case word == "day":

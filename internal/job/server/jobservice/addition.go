@@ -145,7 +145,7 @@ func (s Service) failureRecipients(ctx context.Context, add *batch.Addition) ([]
 	if err := cmp.Or(errRoutes, err); err != nil {
 		return nil, err
 	}
-	failure := alert.Alert{Subject: alert.Subject{Source: alert.FromSystem, Name: ledger.JobFailed, Key: string(add.Name)}}
+	failure := alert.Alert{Source: alert.FromSystem, Name: ledger.JobFailed, Key: string(add.Name)}
 	failure.Priority = alert.Critical
 	failure.Affects.Nodes = nodes.Nodes(futago.FacilityID(add.On))
 	config := alert.Config{Routes: routes, Nodes: nodes}

@@ -110,7 +110,7 @@ func (l Ledger) unitOf(ctx context.Context, r *work.Record) (*futago.JobUnit, er
 // nestedSuccess returns the lost session in which the unit that a job starts has done all its jobs, or "".
 func (l Ledger) nestedSuccess(ctx context.Context, outer *work.Record, outerLostAs []string, def *futago.Job, latest futago.Period, depth int) (string, error) {
 	nested := &work.Record{
-		JobWork: futago.JobWork{ID: work.ChildID(outer.ID, def.ID)}, Unit: def.Start.Unit, Part: def.Start.Job, Given: def.Start.Variables,
+		ID: work.ChildID(outer.ID, def.ID), Unit: def.Start.Unit, Part: def.Start.Job, Given: def.Start.Variables,
 		Start: work.Unknown, Troubled: true,
 	}
 	if err := l.OweAll(ctx, nested); err != nil {

@@ -76,7 +76,7 @@ func playAttempt(s *tasktest.Sim, ids map[string]string, w []string) error {
 	switch h := find(w[1]); w[0] {
 	case "run":
 		unit, job, _ := strings.Cut(w[2], "/")
-		req := batch.BusinessDays{JobStart: futago.JobStart{Unit: futago.JobID(unit), Job: futago.JobID(job)}, Day: "2026-12-20"}
+		req := batch.BusinessDays{Unit: futago.JobID(unit), Job: futago.JobID(job), Day: "2026-12-20"}
 		if len(w) > 3 {
 			req.Time = w[3]
 		}
@@ -119,7 +119,7 @@ func TestSimMakeUpFollowsThePlan(t *testing.T) {
 		}
 		makeUp := func() futago.Job {
 			r := scheduler.Request{Replica: l.Replica, ID: task.NewID()}
-			_, proposals, err := l.Scheduler.StartByHand(s.Context(), r, batch.BusinessDays{JobStart: futago.JobStart{Unit: "u"}, Day: "2027-01-03"})
+			_, proposals, err := l.Scheduler.StartByHand(s.Context(), r, batch.BusinessDays{Unit: "u", Day: "2027-01-03"})
 			s.Must(err)
 			return fail(proposals[0].Session)
 		}

@@ -96,7 +96,7 @@ func refuseReplanned(ctx context.Context, l ledger.Ledger, s *batch.Session, now
 	if !batch.ForDay(s.Start.Trigger) {
 		return nil
 	}
-	schedules, err := schedulesOf(ctx, l.Replica, &s.Start.Unit, batch.BusinessDays{JobStart: futago.JobStart{Job: s.Start.Job}})
+	schedules, err := schedulesOf(ctx, l.Replica, &s.Start.Unit, batch.BusinessDays{Job: s.Start.Job})
 	if err == nil {
 		err = (&Manual{Cause: s.Start.Trigger}).refusePlanned(ctx, l.Store, schedules, now, "")
 	}

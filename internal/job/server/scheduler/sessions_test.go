@@ -30,7 +30,7 @@ func startAt(s *tasktest.Sim, unit futago.JobID, at time.Time) {
 	l := s.Leader()
 	js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: unit}, futago.JobTrigger{Kind: "manual", By: "=test"})
 	s.Must(err)
-	s.Must(s.Propose(&command.StartSession{Meta: command.Meta{At: at.UTC()}, Session: js}))
+	s.Must(s.Propose(&command.StartSession{At: at.UTC(), Session: js}))
 }
 
 // Units that start each other come to an end, however many jobs do so.

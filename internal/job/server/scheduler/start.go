@@ -53,7 +53,7 @@ func (s *Scheduler) StartByHand(ctx context.Context, r Request, req batch.Busine
 		if js != nil && !req.DryRun {
 			js.After, previous = previous, js.ID
 			day.Session, out.ID = js.ID, cmp.Or(out.ID, js.ID)
-			proposals = append(proposals, &command.StartSession{Meta: command.Meta{ID: r.ID}, Session: *js})
+			proposals = append(proposals, &command.StartSession{ID: r.ID, Session: *js})
 			next := sha256.Sum256(r.ID[:])
 			r.ID = command.ID(next[:])
 		}

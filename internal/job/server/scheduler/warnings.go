@@ -35,7 +35,7 @@ func Warnings(ctx context.Context, replica *task.Replica, js *futago.JobSession)
 // plannedToday names the schedules whose only run of a session's day is still to come.
 func plannedToday(ctx context.Context, replica *task.Replica, js *futago.JobSession) (list []*futago.Fact, _ error) {
 	home, errZone := zone.Load(cmp.Or(js.Unit.TimeZone, "UTC"))
-	schedules, errSchedules := schedulesOf(ctx, replica, &js.Unit, batch.BusinessDays{JobStart: futago.JobStart{Job: js.Job}})
+	schedules, errSchedules := schedulesOf(ctx, replica, &js.Unit, batch.BusinessDays{Job: js.Job})
 	states, errStates := replica.Store.TriggerStates(ctx)
 	if err := cmp.Or(errZone, errSchedules, errStates); err != nil {
 		return nil, err

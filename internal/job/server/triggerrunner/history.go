@@ -30,7 +30,7 @@ func (r *Runner) arrivalEntry(ctx context.Context, a *activeTrigger, f *foundFil
 	key := ledger.HistoryKey(x)
 	h, _, errHistory := ledger.Histories.Get(ctx, r.replica.Records(), key)
 	found := ledger.Arrival{
-		File: consumed.File{Size: f.Size, ModTime: f.ModTime.UnixNano(), Identity: f.entry.Identity},
+		Size: f.Size, ModTime: f.ModTime.UnixNano(), Identity: f.entry.Identity,
 		Work: x.ID, Purpose: x.Purpose(), Triggers: []string{a.Name},
 	}
 	twin, err := r.findTwin(ctx, a, f, h, found)

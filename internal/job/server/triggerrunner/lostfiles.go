@@ -44,7 +44,7 @@ func (r *Runner) recordLostFile(ctx context.Context, f *evidence.File) error {
 	key := ledger.HistoryKey(x)
 	h, _, errHistory := ledger.Histories.Get(ctx, r.replica.Records(), key)
 	stored, errStored := ledger.Ledger{Replica: r.replica}.Stored(ctx, x.ID)
-	found := ledger.Arrival{File: consumed.File{Size: f.Size, ModTime: f.ModTime.UnixNano()}, Work: x.ID, Purpose: x.Purpose(), Triggers: []string{a.Name}}
+	found := ledger.Arrival{Size: f.Size, ModTime: f.ModTime.UnixNano(), Work: x.ID, Purpose: x.Purpose(), Triggers: []string{a.Name}}
 	isSame := func(other ledger.Arrival) bool {
 		sameFile := other.Size == found.Size && other.ModTime == found.ModTime
 		return sameFile && (other.Purpose == found.Purpose || slices.Contains(other.Triggers, a.Name))

@@ -20,7 +20,7 @@ import (
 )
 
 func checked(node futago.FacilityID, monitor string, at time.Time, up bool) monitoring.Sample {
-	s := monitoring.Sample{Monitor: monitor, Type: monitoring.UpType, Node: node, At: at, Value: monitoring.Value{Metric: monitoring.UpMetric}}
+	s := monitoring.Sample{Monitor: monitor, Type: monitoring.UpType, Node: node, At: at, Metric: monitoring.UpMetric}
 	if up {
 		s.Value.Value = 1
 	}
@@ -40,7 +40,7 @@ func configure[T any](r *rig, kind *resource.Declaration[T], name string, v *T) 
 }
 
 func (r *rig) monitor(name string, on futago.FacilityID, every time.Duration) {
-	configure(r, monitoring.Monitors, name, &monitoring.Monitor{Name: name, On: on, Every: futago.Duration(every), Check: monitoring.Check{Ping: &monitoring.Ping{}}})
+	configure(r, monitoring.Monitors, name, &monitoring.Monitor{Name: name, On: on, Every: futago.Duration(every), Ping: &monitoring.Ping{}})
 }
 
 func (r *rig) site() timeseries.Source {
@@ -112,7 +112,7 @@ func TestRecurringMaintenanceInAvailability(t *testing.T) {
 	r := newRig(t)
 	r.monitor("m", "a", time.Minute)
 	configure(r, kinds.Calendars, "patch", &futago.Calendar{Name: "patch", TimeZone: "Asia/Tokyo", Rules: []futago.CalendarRule{{Hours: []string{"10:00-10:30"}}}})
-	configure(r, alert.Silences, "patch", &alert.Silence{Name: "patch", Selector: alert.Selector{Calendar: "patch"}})
+	configure(r, alert.Silences, "patch", &alert.Silence{Name: "patch", Calendar: "patch"})
 	r.add(checked("a", "m", epoch, true))
 	r.Clock = epoch.Add(26 * time.Hour)
 	r.expectMinutes(r.site(), report.Query{On: "a"}, "a 1/0/60/1499")
@@ -127,15 +127,15 @@ func TestLaterChangesDoNotRewriteAvailability(t *testing.T) {
 	r.monitor("m", "a", time.Minute)
 	for _, s := range []alert.Silence{
 		{Name: "one-alert", Subject: &alert.Subject{Source: alert.FromMonitor, Name: "m", Node: "a"}},
-		{Name: "warnings", Selector: alert.Selector{Priorities: []alert.Priority{alert.Warning}}},
-		{Name: "elsewhere", Selector: alert.Selector{On: []futago.FacilityID{"b"}}},
-		{Name: "others", Selector: alert.Selector{Except: []alert.Exclusion{{Alerts: []string{"m"}, Keys: []string{"/"}}}}},
+		{Name: "warnings", Priorities: []alert.Priority{alert.Warning}},
+		{Name: "elsewhere", On: []futago.FacilityID{"b"}},
+		{Name: "others", Except: []alert.Exclusion{{Alerts: []string{"m"}, Keys: []string{"/"}}}},
 	} {
 		s.Until = far
 		configure(r, alert.Silences, s.Name, &s)
 	}
 	r.run(1, down)
-	configure(r, alert.Silences, "work", &alert.Silence{Name: "work", Selector: alert.Selector{On: []futago.FacilityID{"WEB"}}, From: epoch, Until: far})
+	configure(r, alert.Silences, "work", &alert.Silence{Name: "work", On: []futago.FacilityID{"WEB"}, From: epoch, Until: far})
 	r.run(1, down)
 	configure(r, alert.Silences, "work", nil)
 	r.run(1, func(at time.Time, n int) []monitoring.Sample {

@@ -64,7 +64,7 @@ func (w *setWriter) addValues(ctx context.Context, series []uint32) error {
 	w.series = append(w.series, series...)
 	at := w.set.At.UnixMilli()
 	for i, id := range series {
-		w.batch = append(w.batch, timeseries.Sample{Series: id, Point: timeseries.Point{T: at, V: w.values[i]}})
+		w.batch = append(w.batch, timeseries.Sample{Series: id, T: at, V: w.values[i]})
 		if err := w.makeSpace(ctx); err != nil {
 			return err
 		}

@@ -84,7 +84,7 @@ func TestSameAsPrometheus(t *testing.T) {
 func (r *rig) forward(peer string) {
 	batches, err := r.log.Batches(r.Context(), r.forwarded, math.MaxInt)
 	r.Must(err)
-	client := destination.NewClient(&destination.Destination{RemoteWrite: &destination.RemoteWrite{Server: destination.Server{URL: peer + "/api/v1/write"}}}, nil)
+	client := destination.NewClient(&destination.Destination{RemoteWrite: &destination.RemoteWrite{URL: peer + "/api/v1/write"}}, nil)
 	defer client.Close()
 	encoder := timeseries.RemoteWriter{Reader: r.log}
 	for _, b := range batches {

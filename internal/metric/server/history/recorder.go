@@ -242,7 +242,7 @@ func (r *Recorder) alertLimit(ctx context.Context, a *appender, replica *task.Re
 	if len(c.Sources) > 0 {
 		largest = c.Sources[0]
 	}
-	signal := alert.Signal{Subject: alert.Subject{Source: alert.FromSystem, Name: "too-many-series"}, Priority: alert.Warning, Expire: 10 * alertInterval}
+	signal := alert.Signal{Source: alert.FromSystem, Name: "too-many-series", Priority: alert.Warning, Expire: 10 * alertInterval}
 	said := alertfact.TooManySeries.New(a.census.counted.Limit, largest.Source, largest.Amount)
 	return r.alerts.Submit(ctx, alert.Input{Signals: []alert.Signal{signal.Saying(said)}})
 }

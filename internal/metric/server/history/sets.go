@@ -190,7 +190,7 @@ func (w *setWriter) write(ctx context.Context, series exposition.Packed) error {
 		ended, _ = w.droppedInFailover(ctx) // without markers they end after 5 minutes
 	}
 	for _, id := range ended {
-		w.batch = append(w.batch, timeseries.Sample{Series: id, Point: timeseries.Point{T: at, V: exposition.Stale()}})
+		w.batch = append(w.batch, timeseries.Sample{Series: id, T: at, V: exposition.Stale()})
 		if err := w.makeSpace(ctx); err != nil {
 			return err
 		}
@@ -240,7 +240,7 @@ func (w *setWriter) addSample(ctx context.Context, s *exposition.Sample) error {
 	s.Labels = s.Labels.Merge(w.set.Target, w.set.Honor)
 	s.Labels = s.Labels.Without("")
 	w.key = s.Labels.Append(w.key[:0])
-	key := seriesKey{Identity: samples.Identity{Node: w.nodeOf(s.Labels), Monitor: w.set.Owner, Metric: s.Name}, more: w.key, labels: s.Labels, scraped: w.set.Report != nil}
+	key := seriesKey{Node: w.nodeOf(s.Labels), Monitor: w.set.Owner, Metric: s.Name, more: w.key, labels: s.Labels, scraped: w.set.Report != nil}
 	if !s.Timed {
 		s.Time = w.set.At.UnixMilli()
 	}

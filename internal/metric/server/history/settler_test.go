@@ -31,7 +31,7 @@ func (r *rig) settle() {
 func playChecks(r *rig, seed uint64, settles bool) {
 	rng := rand.New(rand.NewPCG(seed, 0))
 	for _, name := range []string{"ping", "flaps"} {
-		configure(r, monitoring.Monitors, name, &monitoring.Monitor{Name: name, On: "WEB", Confirm: 3, Check: monitoring.Check{Ping: &monitoring.Ping{}}})
+		configure(r, monitoring.Monitors, name, &monitoring.Monitor{Name: name, On: "WEB", Confirm: 3, Ping: &monitoring.Ping{}})
 	}
 	configure(r, alert.Silences, "work", &alert.Silence{Name: "work", From: epoch.Add(23 * time.Hour), Until: epoch.Add(26 * time.Hour)})
 	var late []monitoring.Sample
@@ -88,6 +88,6 @@ func TestEditChangesNoStoredDay(t *testing.T) {
 		return []monitoring.Sample{checked("a", "ping", at, n/4 != 20)}
 	})
 	r.settle()
-	configure(r, monitoring.Monitors, "ping", &monitoring.Monitor{Name: "ping", On: "a", Confirm: 10, Check: monitoring.Check{Ping: &monitoring.Ping{}}})
+	configure(r, monitoring.Monitors, "ping", &monitoring.Monitor{Name: "ping", On: "a", Confirm: 10, Ping: &monitoring.Ping{}})
 	r.expectMinutes(r.site(), report.Query{Confirmed: true}, "a 296/4/0/0")
 }

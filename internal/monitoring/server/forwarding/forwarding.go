@@ -110,7 +110,7 @@ func (r Runner) open(ctx context.Context, replica *task.Replica, docs []record.D
 }
 
 func signal(name, key string, p alert.Priority, message string, expire time.Duration) alert.Input {
-	return alert.Input{Signals: []alert.Signal{{Subject: alert.Subject{Source: alert.FromSystem, Name: name, Key: key}, Priority: p, Message: message, Expire: expire}}}
+	return alert.Input{Signals: []alert.Signal{{Source: alert.FromSystem, Name: name, Key: key, Priority: p, Message: message, Expire: expire}}}
 }
 
 func failure(name string, p alert.Priority, message string) alert.Input {

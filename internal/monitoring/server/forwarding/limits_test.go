@@ -134,7 +134,7 @@ func TestSimLimitsOnlyDelay(t *testing.T) {
 				for i := range rounds {
 					want = append(want, float64(i))
 					writeSeries(s, 1, 200, float64(i))
-					fault := alert.Signal{Subject: alert.Subject{Source: alert.FromSystem, Name: fmt.Sprint("fault", i)}, Priority: alert.Critical}
+					fault := alert.Signal{Source: alert.FromSystem, Name: fmt.Sprint("fault", i), Priority: alert.Critical}
 					s.Must(s.Leader().Alerts.Submit(s.Context(), alert.Input{Signals: []alert.Signal{fault}}))
 					time.Sleep(10 * time.Second)
 					if i == rounds/2 {

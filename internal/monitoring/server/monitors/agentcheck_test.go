@@ -21,7 +21,7 @@ func TestAgentCheckNeedsASignOfLife(t *testing.T) {
 	agent := &proddedAgent{presence: monitoring.Presence{Connected: true, Capable: true, Doubt: "silent", Polled: time.Now()}}
 	e := &Engine{o: Options{Agents: agent}}
 	e.config.Store(&config{})
-	check := e.agentChecker(&instance{target: target{node: "n1"}}, true, false)
+	check := e.agentChecker(&instance{node: "n1"}, true, false)
 	if r := check(t.Context()); r[0].Outcome != monitoring.Pending || agent.prods != 0 {
 		t.Errorf("with a poll from before the failover: %+v after %d requests", r, agent.prods)
 	}

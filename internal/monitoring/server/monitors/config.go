@@ -80,7 +80,7 @@ type definition struct {
 }
 
 var agentConnection = &definition{Policy: monitoring.NewPolicy(&monitoring.Monitor{
-	Name: monitoring.AgentConnection, Every: futago.Duration(monitoring.AgentConnectionEvery), Check: monitoring.Check{Agent: &monitoring.NoOptions{}},
+	Name: monitoring.AgentConnection, Every: futago.Duration(monitoring.AgentConnectionEvery), Agent: &monitoring.NoOptions{},
 })}
 
 type target struct {
@@ -284,7 +284,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 }
 
 func (c *config) limitSignal() alert.Signal {
-	s := alert.Signal{Subject: alert.Subject{Source: alert.FromSystem, Name: "too-many-monitors"}, Priority: alert.OK, Message: "all monitors run"}
+	s := alert.Signal{Source: alert.FromSystem, Name: "too-many-monitors", Priority: alert.OK, Message: "all monitors run"}
 	if c.omitted > 0 {
 		s.Priority, s.Message = alert.Critical, fmt.Sprintf("%d pairs of monitor and node are not checked; the limit is %d", c.omitted, monitoring.MaxPairs)
 	}

@@ -42,7 +42,7 @@ func TestReloadFollowsWhatChanged(t *testing.T) {
 func TestLimitKeepsEstablishedPairs(t *testing.T) {
 	nodes := node.New([]futago.Node{{ID: "n1"}, {ID: "n2"}}, nil)
 	monitor := func(name string) *definition {
-		return &definition{Policy: monitoring.NewPolicy(&monitoring.Monitor{Name: name, On: futago.ScopeAll, Check: monitoring.Check{Ping: &monitoring.Ping{}}})}
+		return &definition{Policy: monitoring.NewPolicy(&monitoring.Monitor{Name: name, On: futago.ScopeAll, Ping: &monitoring.Ping{}})}
 	}
 	expand := func(old *config, want string, omitted int, monitors ...*definition) *config {
 		t.Helper()

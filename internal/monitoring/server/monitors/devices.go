@@ -76,7 +76,7 @@ func (e *Engine) walk(ctx context.Context, q device.WalkRequest) (page device.Wa
 	if err := q.Validate(); err != nil {
 		return page, err
 	}
-	credential, err := c.credentialFor(&monitoring.Monitor{Check: monitoring.Check{SNMP: &numeric}}, n.ID)
+	credential, err := c.credentialFor(&monitoring.Monitor{SNMP: &numeric}, n.ID)
 	if err != nil {
 		return page, err
 	}

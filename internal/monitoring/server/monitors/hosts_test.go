@@ -67,7 +67,7 @@ func (h *linuxHost) report() {
 		}
 		for _, a := range plan.Assignments[len(r.Entries):] {
 			h.number++
-			e := monitoring.Entry{Position: monitoring.Position{Stream: "s", Number: h.number}, Monitor: a.Monitor, Node: a.Node, Revision: a.Revision, At: time.Now()}
+			e := monitoring.Entry{Stream: "s", Number: h.number, Monitor: a.Monitor, Node: a.Node, Revision: a.Revision, At: time.Now()}
 			e.Result = slices.Clone(h.results[a.Monitor])
 			if a.Check.System != nil && a.Request == "" {
 				e.Incidents, h.incidents = h.incidents, nil

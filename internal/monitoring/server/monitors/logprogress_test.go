@@ -32,7 +32,7 @@ func TestSimLogFollowsItsNode(t *testing.T) {
 		key := (&monitoring.Log{Path: "/app.log"}).Key()
 		claim := func(agent string, epoch uint64, want string) {
 			s.Helper()
-			c := monitoring.LogClaim{Monitor: "app", Node: "X", LogReader: monitoring.LogReader{Log: key, Epoch: epoch}}
+			c := monitoring.LogClaim{Monitor: "app", Node: "X", Log: key, Epoch: epoch}
 			p, err := s.Services().Agents.ClaimLog(s.Context(), futago.Agent{ID: agent}, c)
 			got := fmt.Sprintf("epoch %d at %s", p.Epoch, p.Parts["file"])
 			if err != nil || got != want {

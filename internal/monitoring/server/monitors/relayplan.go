@@ -210,7 +210,7 @@ func (c *config) relayProblems() string {
 }
 
 func (c *config) relaySignal() alert.Signal {
-	s := alert.Signal{Subject: alert.Subject{Source: alert.FromSystem, Name: "relay-unusable"}, Priority: alert.Critical, Message: c.relayProblems()}
+	s := alert.Signal{Source: alert.FromSystem, Name: "relay-unusable", Priority: alert.Critical, Message: c.relayProblems()}
 	if s.Message == "" {
 		s.Priority, s.Message = alert.OK, "each relay in use has a node"
 	}

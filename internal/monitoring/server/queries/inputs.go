@@ -74,7 +74,7 @@ func (r *Runner) inputs(ctx context.Context, steps ...step) (inputs []gap.Input,
 	}
 	seen := map[gap.Input]bool{}
 	visit := func(s *samples.Series, job, instance string) {
-		in := gap.Input{Source: gap.Source{Monitor: s.Monitor, Node: s.Node, Job: job, Instance: instance}, Report: gap.IsReport(s.Name)}
+		in := gap.Input{Monitor: s.Monitor, Node: s.Node, Job: job, Instance: instance, Report: gap.IsReport(s.Name)}
 		if !seen[in] && !computed[s.Monitor] {
 			seen[in] = true
 			inputs = append(inputs, in)

@@ -73,7 +73,7 @@ func (s session) reportFailures(ctx context.Context, all []discovery.Scan, sched
 			complete[d.Name] = last.State == discovery.Complete
 			if !complete[d.Name] {
 				problems = append(problems, alert.Signal{
-					Subject: alert.Subject{Source: alert.FromSystem, Name: alertFailed, Key: d.Name}, Priority: alert.Warning,
+					Source: alert.FromSystem, Name: alertFailed, Key: d.Name, Priority: alert.Warning,
 					Message: monitoring.Clip(fmt.Sprintf("scan %d is incomplete: %s", last.ID, strings.Join(last.Problems, "; ")), maxMessage),
 				})
 			}
@@ -120,7 +120,7 @@ func (s session) reportNew(ctx context.Context, scan, previous *discovery.Scan) 
 	in := alert.Input{Writes: b.Writes}
 	if len(names) > 0 {
 		in.Signals = []alert.Signal{{
-			Subject: alert.Subject{Source: alert.FromSystem, Name: alertFound, Key: scan.Discovery}, Priority: alert.Info,
+			Source: alert.FromSystem, Name: alertFound, Key: scan.Discovery, Priority: alert.Info,
 			Message: fmt.Sprintf("new hosts: %s; see futago discover show %s", human.Few(names), scan.Discovery),
 		}}
 	}

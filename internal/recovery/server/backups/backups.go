@@ -213,7 +213,7 @@ func (w *worker) step(ctx context.Context, schedules []retention.BackupSchedule)
 			w.start(ctx, *of, setup, now)
 		}
 		if p, message := s.problem(of, now); p != "" {
-			problems = append(problems, alert.Signal{Subject: alert.Subject{Source: alert.FromSystem, Name: alertName, Key: of.Name}, Priority: p, Message: message})
+			problems = append(problems, alert.Signal{Source: alert.FromSystem, Name: alertName, Key: of.Name, Priority: p, Message: message})
 		}
 	}
 	enabled := func(name string) bool {

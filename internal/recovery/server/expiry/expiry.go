@@ -85,7 +85,7 @@ func (e Enforcer) repeat(ctx context.Context, name string, interval time.Duratio
 			}
 			if errors.Is(err, errArchive) {
 				err = errors.Join(err, e.Alerts.Submit(ctx, alert.Input{Signals: []alert.Signal{{
-					Subject: alert.Subject{Source: alert.FromSystem, Name: "archive-failed"}, Priority: alert.Warning, Message: err.Error(), Expire: time.Minute,
+					Source: alert.FromSystem, Name: "archive-failed", Priority: alert.Warning, Message: err.Error(), Expire: time.Minute,
 				}}}))
 				task.Sleep(ctx, archiveRetry)
 			}

@@ -62,7 +62,7 @@ func newMover(w *site) *mover {
 	ctx, cancel := context.WithCancel(w.Context())
 	for _, h := range []*host{w.a, w.b} {
 		name := "host-" + string(h.id)
-		a := &moverAgent{Agent: futago.Agent{ID: name, Name: name, KnownAs: []string{name}}, mover: m}
+		a := &moverAgent{ID: name, Name: name, KnownAs: []string{name}, mover: m}
 		var err error
 		a.watches, err = watch.New(ctx, watch.Options{Dir: replicatest.MemoryDir(w), Managers: a, Logger: slog.New(slog.DiscardHandler)})
 		w.Must(err)

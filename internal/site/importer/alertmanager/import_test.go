@@ -52,7 +52,7 @@ func channels(t *testing.T, r alertmanager.Result, pairs []string) []string {
 		labels[name] = value
 	}
 	state := must(alert.Load(t.Context(), &recordtest.Memory{}, "x"))
-	state.Accept(now, alert.Input{Signals: []alert.Signal{{Subject: alert.Subject{Source: alert.FromPrometheus}, Priority: alert.Critical, Labels: labels}}})
+	state.Accept(now, alert.Input{Signals: []alert.Signal{{Source: alert.FromPrometheus, Priority: alert.Critical, Labels: labels}}})
 	state.Plan(now.Add(time.Minute), &alert.Config{Routes: r.Routes, Nodes: node.New(nil, nil)})
 	var list []string
 	for _, d := range state.Ready(now.Add(time.Minute)) {

@@ -225,7 +225,7 @@ func (x *integration) mail(e *email) *notify.Mail {
 func (x *integration) webhook(preset, url string, own *httpConfig) notify.Channel {
 	h := cmp.Or(own, &x.global.HTTP)
 	x.leaveOut(x.where+", http_config", h.Other)
-	w := &notify.Webhook{Preset: preset, Endpoint: notify.Endpoint{URL: resource.Secret(url)}}
+	w := &notify.Webhook{Preset: preset, URL: resource.Secret(url)}
 	token := cmp.Or(x.secret(h.Authorization.Text, h.Authorization.File), x.secret(h.Token, h.TokenFile))
 	switch {
 	case h.BasicAuth.User != "":

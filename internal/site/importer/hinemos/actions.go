@@ -29,7 +29,7 @@ func (u *unit) action(j *job) {
 		j.ends = readEnds(e)
 		u.perform(j, e)
 		alone := j.out.MapTexts(func(text string, _ bool) string { return strings.ReplaceAll(text, "{", "") })
-		u.ok((&futago.JobUnit{Job: futago.Job{ID: jobID("_" + string(alone.ID)), Jobs: []futago.Job{alone}}}).Validate())
+		u.ok((&futago.JobUnit{ID: jobID("_" + string(alone.ID)), Jobs: []futago.Job{alone}}).Validate())
 	})
 	if failure != "" {
 		j.out, j.fixed, j.blocked, e.consumed = plain, map[int]int{0: normal}, true, true

@@ -51,7 +51,7 @@ func (m *monitor) port() {
 	default:
 		tls := service == 4 || service == 6 || service == 8
 		banner := [...]monitoring.Pattern{"", "^220", "^220", "^220", `^\+OK`, `^\+OK`, `^\* OK`, `^\* OK`}[service-1]
-		m.out.TCP = &monitoring.TCP{Endpoint: at, Banner: banner, TLS: tls, Trust: monitoring.Trust{Insecure: tls}}
+		m.out.TCP = &monitoring.TCP{Endpoint: at, Banner: banner, TLS: tls, Insecure: tls}
 	}
 	m.info.ignore("runInterval")
 	if m.info.number("runCount", 1) > 1 {
@@ -252,8 +252,8 @@ func (m *monitor) sql() {
 	m.ok(err)
 	s := &monitoring.SQL{
 		Driver: strings.NewReplacer("postgresql", "postgres", "mariadb", "mysql").Replace(parts[1]), Database: parts[4],
-		Endpoint: monitoring.Endpoint{Host: strings.Trim(parts[2], "[]"), Port: uint16(port)}, Query: m.nodeText(m.info.word("query")), FirstValue: true,
-		Login: monitoring.Login{User: m.nodeText(m.info.word("user")), Password: resource.Secret(m.info.raw("password"))},
+		Host: strings.Trim(parts[2], "[]"), Port: uint16(port), Query: m.nodeText(m.info.word("query")), FirstValue: true,
+		User: m.nodeText(m.info.word("user")), Password: resource.Secret(m.info.raw("password")),
 	}
 	for _, option := range strings.FieldsFunc(parts[5], func(r rune) bool { return r == '&' || r == ';' }) {
 		switch name, value, _ := strings.Cut(option, "="); strings.ToLower(name) {

@@ -83,7 +83,7 @@ type converter struct {
 // Convert translates an export. Whatever it cannot translate is in the notes.
 func Convert(export *Export, o Options) (Result, error) {
 	c := &converter{
-		Options: o, export: export, report: report{labels: map[*element]string{}, noted: map[importer.Note]bool{}},
+		Options: o, export: export, labels: map[*element]string{}, noted: map[importer.Note]bool{},
 		subscriptions: map[string][]subscription{}, nodeVariables: map[string]bool{}, calendars: map[string]string{},
 		subscribers: map[string][]*monitor{}, rulePatterns: map[string]string{}, resultJobs: map[string]int{},
 		queues: map[string]string{}, checks: map[string]string{}, units: map[string]*unit{}, placeOwners: map[futago.FacilityID]string{},

@@ -64,8 +64,8 @@ func TestJobAndPatternVariables(t *testing.T) {
 			criticalCommand="echo #[PRIORITY],#[MONITOR_ID],#[MONITOR_DETAIL_ID],#[FACILITY_ID],#[MY-SITE] >>`+log+`"/></notifyInfo></notify>`)
 		expect(t, r, "alerts:[job-result],priorities:[warning],keys:[U/J]\nalerts:[job-result],priorities:[critical],keys:[U/*]\nnotify:[failure]")
 		for _, n := range []alert.Notice{
-			{Subject: alert.Subject{Name: jobResult, Key: "U/J"}, Unit: "U", Priority: alert.Warning, Message: "x", Session: "k3f9"},
-			{Subject: alert.Subject{Source: alert.FromRule, Name: "S@1", Node: "w"}, Priority: alert.Critical},
+			{Name: jobResult, Key: "U/J", Unit: "U", Priority: alert.Warning, Message: "x", Session: "k3f9"},
+			{Source: alert.FromRule, Name: "S@1", Node: "w", Priority: alert.Critical},
 		} {
 			must(0, new(notify.Sender).Send(t.Context(), &r.Channels[0], alert.Message{Alerts: []alert.Notice{n}}))
 		}
@@ -94,7 +94,7 @@ func TestFailedJobPassesItsVariables(t *testing.T) {
 		var m alert.Message
 		for i, session := range []string{"s1", "s2"} {
 			m.Alerts = append(m.Alerts, alert.Notice{
-				ID: uint64(i), Subject: alert.Subject{Name: jobResult, Key: "U/J"}, Unit: "U", Priority: alert.Critical, Session: session, Detail: "disk\nfull",
+				ID: uint64(i), Name: jobResult, Key: "U/J", Unit: "U", Priority: alert.Critical, Session: session, Detail: "disk\nfull",
 			})
 		}
 		for i := range r.Channels {
@@ -119,7 +119,7 @@ func TestNotificationsWithoutASingleNode(t *testing.T) {
 		criticalCommand="echo #[JOB_MESSAGE:w]/#[JOB_MESSAGE:w2] >`+log+`"/></notifyInfo><notifyInfo notifyId="N" notifyType="3">
 		<notifyJobInfo criticalValidFlg="true" criticalJobunitId="F" criticalJobId="F" jobExecFacilityFlg="0"/></notifyInfo></notify>`)
 	expect(t, r, "U has no node")
-	n := alert.Notice{Subject: alert.Subject{Name: jobResult, Key: "U/J"}, Unit: "U", Priority: alert.Critical, Detail: "J on w2, stdout:\nfull"}
+	n := alert.Notice{Name: jobResult, Key: "U/J", Unit: "U", Priority: alert.Critical, Detail: "J on w2, stdout:\nfull"}
 	must(0, new(notify.Sender).Send(t.Context(), &r.Channels[0], alert.Message{Alerts: []alert.Notice{n}}))
 	if got, _ := os.ReadFile(log); string(got) != "/J on w2, stdout: full\n" {
 		t.Errorf("the command got %q", got)
@@ -136,7 +136,7 @@ func TestEachDelayHasItsOwnPriorityAndNode(t *testing.T) {
 		`<notify><notifyInfo notifyId="C" notifyType="5"><notifyCommandInfo criticalValidFlg="true"
 		criticalCommand="echo #[PRIORITY],#[MONITOR_ID],#[FACILITY_ID] >`+log+`"/></notifyInfo></notify>`)
 	expect(t, r, "alerts:[job-late],priorities:[warning],keys:[U/J:end]\nends:none\nnotify:[late]")
-	n := alert.Notice{Subject: alert.Subject{Name: jobLate, Key: "U/J:end"}, Unit: "U", Priority: alert.Warning, Session: "s1"}
+	n := alert.Notice{Name: jobLate, Key: "U/J:end", Unit: "U", Priority: alert.Warning, Session: "s1"}
 	must(0, new(notify.Sender).Send(t.Context(), &r.Channels[0], alert.Message{Alerts: []alert.Notice{n}}))
 	if got, _ := os.ReadFile(log); string(got) != "Critical,s1,w\n" || len(r.Routes) != 1 {
 		t.Errorf("the command got %q by %+v", got, r.Routes)

@@ -199,9 +199,11 @@ func (n *notification) routes(channels map[alert.Priority][]string) (routes []al
 			selected[kind] = n.wholeUnits(distinct(selected[kind]))
 		}
 		for names := range slices.Chunk(distinct(selected[kind]), maxSelected) {
-			r := alert.Route{Description: origin + cmp.Or(n.item.word("description"), n.id), Channels: channels[kind.as], GroupWait: new(futago.Duration(0))}
-			r.Strict = n.item.number("notifyType", 0) != byJob // each priority has its own recipients
-			r.Calendar = calendar
+			r := alert.Route{
+				Description: origin + cmp.Or(n.item.word("description"), n.id), Channels: channels[kind.as], GroupWait: new(futago.Duration(0)),
+				Strict:   n.item.number("notifyType", 0) != byJob, // each priority has its own recipients
+				Calendar: calendar,
+			}
 			if kind.jobAlert == "" {
 				r.Alerts, r.Repeat, r.Ends = names, repeat, alert.Resolved
 			} else { // a job reports each end by its status, and no recovery besides

@@ -180,7 +180,7 @@ func (c *converter) scheduled(j *scrapeJob, s *monitoring.Scrape, all map[string
 		timeout = model.Duration(monitoring.MaxTimeout)
 		c.note(Approximated, j.where, "the timeout is %s", timeout)
 	}
-	return monitoring.Monitor{Every: c.interval(j.where, interval), Timeout: futago.Duration(timeout), Confirm: confirmScrapes, Check: monitoring.Check{Scrape: s}}, nil
+	return monitoring.Monitor{Every: c.interval(j.where, interval), Timeout: futago.Duration(timeout), Confirm: confirmScrapes, Scrape: s}, nil
 }
 
 // nodeOfInstance gives all targets of one instance the same node, so that their series match.

@@ -57,7 +57,7 @@ func (c *converter) ruleGroups(path string, groups []ruleGroup) {
 			if check == nil {
 				continue
 			}
-			m := monitoring.Monitor{On: rulesNode, Every: every, AllowEmpty: true, Check: monitoring.Check{PromQL: check}}
+			m := monitoring.Monitor{On: rulesNode, Every: every, AllowEmpty: true, PromQL: check}
 			if link := check.Annotations["runbook_url"]; !strings.Contains(link, "{{") && len(link) <= alert.MaxRunbook && len(check.Annotations) > 1 {
 				m.Runbook = link
 				delete(check.Annotations, "runbook_url")
