@@ -41,6 +41,9 @@ func (h *holder) do(asked <-chan struct{}, managers func() (task.Managers, error
 		if err != nil {
 			r.Detail = err.Error()
 		}
+		if errors.Is(err, task.ErrOutcomeUnknown) {
+			r = futago.RunResult{End: futago.RunIndeterminate, Detail: r.Detail}
+		}
 		done <- r
 	}()
 	stopped := futago.RunResult{End: futago.RunSignalled, Signal: "SIGTERM", Detail: toldToEnd}
@@ -51,7 +54,7 @@ func (h *holder) do(asked <-chan struct{}, managers func() (task.Managers, error
 		stop(errStopped)
 		select {
 		case res = <-done:
-			if res.ExitCode == task.Failed { // else it was faster
+			if res.ExitCode == task.Failed { // else it was faster, or its outcome is unknown
 				res = stopped
 			}
 		case <-time.After(stopPatience):

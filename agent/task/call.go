@@ -22,6 +22,9 @@ import (
 // callTimeout is for requests that name no time.
 const callTimeout = 30 * time.Second
 
+// ErrOutcomeUnknown marks a request that the server may have carried out, and that is not safe to repeat.
+var ErrOutcomeUnknown = errors.New("the request was sent, and may have taken effect")
+
 // call makes a request: its value is the status of the answer. Redirects are followed, and
 // proxies are those of the environment.
 func call(ctx context.Context, o *futago.JobHTTP, e Env) (int, error) {
@@ -44,6 +47,7 @@ func call(ctx context.Context, o *futago.JobHTTP, e Env) (int, error) {
 		req.Header.Set(k, v)
 	}
 	c := http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true, ForceAttemptHTTP2: true}, CheckRedirect: keepsMethod}
+	isRejected := false
 	res, err := c.Do(req)
 	if err == nil {
 		defer res.Body.Close()
@@ -52,20 +56,34 @@ func call(ctx context.Context, o *futago.JobHTTP, e Env) (int, error) {
 		if _, err = io.Copy(e.Stdout, res.Body); err == nil {
 			return res.StatusCode, nil
 		}
+		isRejected = res.StatusCode >= http.StatusBadRequest
 		err = fmt.Errorf("the response, %s, was interrupted: %w", res.Status, err)
 	}
 	switch cause := context.Cause(ctx); {
 	case errors.Is(cause, errLate):
-		err = futago.Errorf(futago.CodeUnavailable, "no complete response within %s", within).WithAction("check that service, or raise the job's timeout")
+		err = futago.Errorf(futago.CodeUnavailable, "no complete response within %s", within).WithAction("check that service, or raise the job's http.timeout")
 	case cause != nil:
 		err = cause
 	default:
 		err = unanswered(err)
 	}
-	if sent.Load() {
+	switch {
+	case !sent.Load():
+	case isRejected, isIdempotent(req):
 		err = fmt.Errorf("the request was sent, and may have taken effect: %w", err)
+	default:
+		err = fmt.Errorf("%w: %w", ErrOutcomeUnknown, err)
 	}
 	return Failed, err
+}
+
+// isIdempotent reports whether sending a request twice has the effect of sending it once (RFC 9110, section 9.2.2).
+func isIdempotent(req *http.Request) bool {
+	switch req.Method {
+	case http.MethodGet, http.MethodHead, http.MethodOptions, http.MethodTrace, http.MethodPut, http.MethodDelete:
+		return true
+	}
+	return req.Header.Get("Idempotency-Key") != ""
 }
 
 // maxRedirects is the limit of net/http.

@@ -2,6 +2,7 @@ package task
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"log"
@@ -74,6 +75,40 @@ func TestCall(t *testing.T) {
 		_, err := call(t.Context(), &futago.JobHTTP{URL: at + "/?token=hunter2"}, Env{Stdout: io.Discard, Stderr: &notes})
 		if said := fmt.Sprint(notes.String(), err); strings.Contains(said, "hunter2") {
 			t.Errorf("it says %s", said)
+		}
+	}
+}
+
+func TestCall_UnknownOutcome(t *testing.T) {
+	mux := http.NewServeMux()
+	mux.HandleFunc("/drop", func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
+	for path, status := range map[string]int{"/cut": http.StatusOK, "/rejected": http.StatusForbidden} {
+		mux.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Length", "100")
+			w.WriteHeader(status)
+		})
+	}
+	web := httptest.NewServer(mux)
+	t.Cleanup(web.Close)
+	gone := httptest.NewServer(mux)
+	gone.Close()
+	key := map[string]string{"idempotency-key": "invoice-7"}
+	for name, test := range map[string]struct {
+		call      futago.JobHTTP
+		isUnknown bool
+	}{
+		"POST":          {futago.JobHTTP{URL: web.URL + "/drop", Method: "POST"}, true},
+		"PATCH":         {futago.JobHTTP{URL: web.URL + "/drop", Method: "PATCH"}, true},
+		"cut success":   {futago.JobHTTP{URL: web.URL + "/cut", Method: "POST"}, true},
+		"cut rejection": {futago.JobHTTP{URL: web.URL + "/rejected", Method: "POST"}, false},
+		"not sent":      {futago.JobHTTP{URL: gone.URL, Method: "POST"}, false},
+		"with a key":    {futago.JobHTTP{URL: web.URL + "/drop", Method: "POST", Headers: key}, false},
+		"GET":           {futago.JobHTTP{URL: web.URL + "/drop"}, false},
+		"PUT":           {futago.JobHTTP{URL: web.URL + "/drop", Method: "PUT"}, false},
+	} {
+		value, err := call(t.Context(), &test.call, Env{Stdout: io.Discard, Stderr: io.Discard})
+		if value != Failed || errors.Is(err, ErrOutcomeUnknown) != test.isUnknown {
+			t.Errorf("%s: %d, %v", name, value, err)
 		}
 	}
 }

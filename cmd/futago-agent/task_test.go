@@ -109,6 +109,30 @@ func (h *host) shims() map[string]string {
 	return found
 }
 
+// The server may still carry out a POST that has timed out or was stopped.
+func TestTask_UnansweredPost(t *testing.T) {
+	s := newSite(t)
+	h := newHost(t, s, "")
+	h.start()
+	called := make(chan struct{}, 2)
+	web := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		called <- struct{}{}
+		<-r.Context().Done()
+	}))
+	defer web.Close()
+	post := futago.JobHTTP{URL: web.URL, Method: http.MethodPost}
+	s.do("stopped", futago.JobTask{HTTP: &post})
+	<-called
+	s.stop("stopped")
+	post.Timeout = futago.Duration(time.Second)
+	s.do("late", futago.JobTask{HTTP: &post})
+	for _, run := range []string{"stopped", "late"} {
+		if r := s.result(run); r.End != futago.RunIndeterminate || !strings.Contains(r.Detail, "may have taken effect") {
+			t.Errorf("%s: %+v", run, r)
+		}
+	}
+}
+
 // A task whose process is killed may have done everything or nothing.
 func TestTask_Killed(t *testing.T) {
 	s := newSite(t)
