@@ -108,6 +108,14 @@ func TestSimOnlyASuccessIsARecovery(t *testing.T) {
 			beginRun(s, r)
 			s.Must(s.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunIndeterminate}}))
 		}, "critical", "job b of u failed"},
+		"its exit code has a cause": {func(s *tasktest.Sim) {
+			setUnit(s, "{id: u, jobs: [{id: b, on: n00, run: {command: x}}]}")
+			r := sessionRuns(s, startSession(s, "u"))[0]
+			beginRun(s, r)
+			result := futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunExited, ExitCode: 141, Detail: "a broken pipe"}
+			s.Must(s.Propose(&command.EndRun{Result: result}))
+			time.Sleep(2 * time.Second)
+		}, "critical", "job b of u failed on n00 with exit code 141 (a broken pipe)"},
 		"an operator ends it": {func(s *tasktest.Sim) {
 			id := runUnit(s, "u", "b n00")
 			s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: id, Job: "u", Verb: "end", Value: new(0), By: "test"}}))

@@ -235,8 +235,11 @@ func (j *job) describeRun(r *futago.SessionRun) *futago.Fact {
 		return jobfact.RunNested.New(r.Node, r.Child, j.def.Start.Unit)
 	case r.End != futago.RunExited || r.Node == "":
 		return jobfact.RunEnded.New(r.Node, j.detail(cmp.Or(r.Detail, string(r.End))))
-	case j.def.Run != nil && (r.Value != -1 || r.Detail == ""):
+	case j.def.Run != nil && r.Detail == "":
 		return jobfact.RunExited.New(r.Node, r.Value)
+	case j.def.Run != nil && r.Value != -1:
+		cause := jobfact.RunEnded.New("", j.detail(r.Detail))
+		return jobfact.InRuns.New(jobfact.RunExited.New(r.Node, r.Value), cause)
 	}
 	return jobfact.RunValue.New(r.Node, r.Value, j.detail(r.Detail))
 }
