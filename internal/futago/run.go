@@ -86,6 +86,22 @@ type RunRecord struct {
 	Evidence *RunResult `json:"evidence,omitempty"`
 }
 
+// stopMargin allows for the time that a start takes, and for a difference between clocks.
+const stopMargin = 2 * time.Second
+
+// CutShort reports whether a run has exited with 0 after a stop may have reached it, so its work may be unfinished.
+// That is not so if only its result was late, by both of the agent's clocks.
+func (r *RunRecord) CutShort() bool {
+	res := r.Result
+	if r.Stop == nil || res == nil || res.End != RunExited || res.ExitCode != 0 {
+		return false
+	}
+	safelyBefore := r.Stop.At.Add(-stopMargin)
+	endedBefore := !res.EndedAt.IsZero() && res.EndedAt.Before(safelyBefore)
+	elapsedBefore := r.GrantedAt.Add(res.Elapsed.D()).Before(safelyBefore)
+	return !endedBefore || !elapsedBefore
+}
+
 // RunStop is the first stop that was ordered of a run, or one by force.
 type RunStop struct {
 	// ID numbers the order for the agent as [Run.ID] does that of the start.

@@ -69,7 +69,10 @@ func OfRun(r *futago.Run) futago.Progress {
 	if ended {
 		end = string(r.Result.End)
 	}
-	exited := ended && r.Result.End == futago.RunExited
+	if ended && r.CutShort() {
+		end = string(futago.RunIndeterminate)
+	}
+	exited := ended && end == string(futago.RunExited)
 	switch {
 	case !r.State.Over():
 		return fact.Outcome(futago.OutcomeRunning, nil)

@@ -310,7 +310,7 @@ func summary(runs []futago.Run) error {
 	var unknown, failed, missed int
 	for _, r := range runs {
 		switch {
-		case r.State == futago.RunStateIndeterminate:
+		case r.State == futago.RunStateIndeterminate, r.CutShort():
 			unknown++
 		case r.State != futago.RunStateEnded:
 			missed++
