@@ -9,12 +9,14 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/timeline"
 )
 
 // cursorOf names the parameter that continues each list with a cursor.
 var cursorOf = map[string]string{
 	"list-alerts": "cursor", "list-audit": "before", "list-events": "before", "list-monitor-status": "after",
 	"list-runs": "before", "list-sessions": "before", "list-switches": "before", "plan-triggers": "from",
+	"get-timeline": "to",
 }
 
 // withNextPage adds Link to a list of cursorOf.
@@ -28,11 +30,16 @@ func withNextPage(op *huma.Operation, f handler) handler {
 		if err != nil {
 			return out, err
 		}
-		next := nextCursor(in.Elem(), out.Elem().FieldByName("Body"))
+		page := out.Elem().FieldByName("Body")
+		next := nextCursor(in.Elem(), page)
 		if next == "" {
 			return out, nil
 		}
 		query := sentQuery(ctx)
+		period, isTimeline := reflect.TypeAssert[timeline.Page](page)
+		if isTimeline { // its start would otherwise move with each page
+			query.Set("from", period.From.Format(time.RFC3339Nano))
+		}
 		if query.Get("order") == "asc" {
 			query.Set("after", next)
 		} else {
@@ -53,6 +60,9 @@ func nextCursor(in, page reflect.Value) string {
 		return fmt.Sprint(switches[len(switches)-1].Term)
 	}
 	next := page.FieldByName("Next")
+	if page.Type() == reflect.TypeFor[timeline.Page]() {
+		next = page.FieldByName("Older")
+	}
 	if next.IsZero() {
 		return ""
 	}

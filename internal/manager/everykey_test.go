@@ -20,6 +20,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/applyfault"
 	outcomes "github.com/futago/futago/internal/site/operation"
+	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/internal/test/tier"
 )
 
@@ -308,4 +309,30 @@ func TestListsHaveLinksAndTakeOn(t *testing.T) {
 		admin.do(200, "GET", list+"?on=TWO", "")
 	}
 	admin.do(422, "GET", "runs?on=absent", "")
+}
+
+func TestTimelineLinksToItsNextPage(t *testing.T) {
+	admin := newAdmin(t)
+	for _, id := range []string{"n1", "n2", "n3"} {
+		admin.do(200, "PUT", "nodes/"+id, fmt.Sprintf(`{"id":%q,"platform":"linux"}`, id))
+	}
+	read := func(path string) (all timeline.Page) {
+		for path != "" {
+			text, header := admin.do(200, "GET", path, "")
+			var page timeline.Page
+			admin.s.must(json.Unmarshal([]byte(text), &page))
+			if !all.From.IsZero() && !page.From.Equal(all.From) {
+				t.Fatalf("%s begins at %s, want %s", path, page.From, all.From)
+			}
+			all.From = page.From
+			all.Entries = append(all.Entries, page.Entries...)
+			path = strings.TrimSuffix(strings.TrimPrefix(header.Get("Link"), "<"), `>; rel="next"`)
+		}
+		return all
+	}
+	whole := read("timeline?kinds=change")
+	paged := read("timeline?kinds=change&limit=1")
+	if len(whole.Entries) < 3 || len(paged.Entries) != len(whole.Entries) {
+		t.Errorf("the pages have %d of %d entries", len(paged.Entries), len(whole.Entries))
+	}
 }
