@@ -46,6 +46,9 @@ func (a *API) maintenanceOperations(api huma.API) {
 			return nil, err
 		}
 		st, err := a.o.Services.Cluster.Status(ctx)
+		if err == nil && who.Repeated { // it may have ended since
+			_, err = a.maintenanceOf(ctx, m.Member)
+		}
 		var status groupdef.MaintenanceStatus
 		if err == nil {
 			status = a.withEvacuation(ctx, m, &st)

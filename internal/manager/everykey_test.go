@@ -336,3 +336,22 @@ func TestTimelineLinksToItsNextPage(t *testing.T) {
 		t.Errorf("the pages have %d of %d entries", len(paged.Entries), len(whole.Entries))
 	}
 }
+
+func TestRepeatOfAnEndedMaintenanceFails(t *testing.T) {
+	admin := newAdmin(t)
+	admin.s.awaitWord(admin.at, futago.RedundancyFull)
+	path := "maintenance/" + string(admin.at.Peer())
+	body := fmt.Sprintf(`{"until":%q}`, time.Now().Add(time.Hour).Format(time.RFC3339))
+	begin := func(want futago.OperationOutcome) {
+		t.Helper()
+		text, header := admin.do(200, "PUT", path+"?wait=30s", body, "Idempotency-Key", "patch day")
+		if header.Get(outcomes.OutcomeHeader) != string(want) {
+			t.Errorf("got %s, want %s", text, want)
+		}
+	}
+	begin(futago.OutcomeSucceeded)
+	begin(futago.OutcomeSucceeded)
+	admin.do(204, "DELETE", path, "")
+	begin(futago.OutcomeFailed)
+	admin.do(404, "GET", path, "")
+}
