@@ -109,11 +109,7 @@ func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, 
 	if s.singleton() {
 		err = c.Get(ctx, s.info.Path(), nil, &docs[0])
 	} else {
-		query := url.Values{}
-		if kinds.ListsStatus(s.kind) {
-			query.Set("definitions", "true")
-		}
-		err = c.Get(ctx, s.info.Path(), query, &docs)
+		docs, err = s.definitions(ctx, c)
 	}
 	if s.info.Since > 0 && futago.CodeOf(err) == futago.CodeNotFound { // the manager is older than the kind
 		return nil, nil
@@ -143,6 +139,44 @@ func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, 
 		stored = append(stored, o)
 	}
 	return stored, nil
+}
+
+// definitions lists the objects of a kind in the form that files have.
+func (s section) definitions(ctx context.Context, c *client.Client) (docs []json.RawMessage, err error) {
+	if !kinds.ListsStatus(s.kind) {
+		err = c.Get(ctx, s.info.Path(), nil, &docs)
+		return docs, err
+	}
+	err = c.Get(ctx, s.info.Path(), url.Values{"definitions": {"true"}}, &docs)
+	if futago.CodeOf(err) == futago.CodeInvalid { // a manager before 0.9.0 refuses the parameter
+		return s.definitionsOneByOne(ctx, c)
+	}
+	return docs, err
+}
+
+func (s section) definitionsOneByOne(ctx context.Context, c *client.Client) (docs []json.RawMessage, _ error) {
+	var statuses []struct {
+		ID, Name string
+		BuiltIn  bool `json:"built_in"`
+	}
+	if err := c.Get(ctx, s.info.Path(), nil, &statuses); err != nil {
+		return nil, err
+	}
+	for _, status := range statuses {
+		if status.BuiltIn {
+			continue
+		}
+		var doc json.RawMessage
+		err := c.Get(ctx, s.pathOf(cmp.Or(status.ID, status.Name)), nil, &doc)
+		if futago.CodeOf(err) == futago.CodeNotFound { // it was just removed
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		docs = append(docs, doc)
+	}
+	return docs, nil
 }
 
 // withoutPause returns a trigger's definition. Its pause is operating state, which files do not have.
