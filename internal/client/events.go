@@ -63,6 +63,7 @@ func (c *Client) Events(ctx context.Context, q futago.EventQuery) (p futago.Even
 
 // Status returns the cluster's status.
 func (c *Client) Status(ctx context.Context) (s futago.ClusterStatus, err error) {
+	ctx = context.WithValue(ctx, strongKey{}, nil) // the status has no strong form
 	err = c.Get(ctx, "/api/v1/status", nil, &s)
 	return s, err
 }

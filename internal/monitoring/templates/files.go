@@ -30,6 +30,8 @@ type Files struct {
 	Prune        bool
 	// MonitorsElsewhere says that the directory has files of monitors that are not applied.
 	MonitorsElsewhere bool
+	// IsUpgraded reports whether the cluster has the version that upgrades the shipped templates. It may be nil.
+	IsUpgraded func() bool
 
 	// followed has the templates that the files define, and kept those whose scope stays without nodes.
 	followed, kept map[string]bool

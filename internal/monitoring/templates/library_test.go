@@ -93,3 +93,26 @@ func TestOriginsOfEarlierMonitors(t *testing.T) {
 		t.Errorf("got %+v, %+v and %+v; want the scope's template, two candidates and no origin", got[0].From, got[1].From, got[2].From)
 	}
 }
+
+func TestFilesUpdateAnEarlierShippedVersionOnlyAfterTheUpgrade(t *testing.T) {
+	for _, isUpgraded := range []bool{false, true} {
+		s := newSite(t)
+		s.plan(&shipped()["snmp-health"][0], Request{Names: []string{"osaka"}})
+		all := Library{}.Available(s.Monitors)
+		f := Files{
+			Stored:     NewSurvey(all, s.Site),
+			Index:      s.Index,
+			Available:  all,
+			IsUpgraded: func() bool { return isUpgraded },
+		}
+		writes, err := f.Derive(&s.Site)
+		if err != nil || (len(writes.Monitors) > 0) != isUpgraded {
+			t.Errorf("upgraded %v: %d monitors are written, %v", isUpgraded, len(writes.Monitors), err)
+		}
+		for _, m := range writes.Monitors {
+			if m.From.Version != Lookup(all, "snmp-health").Version {
+				t.Errorf("monitor %s has version %s", m.Name, m.From.Version)
+			}
+		}
+	}
+}

@@ -26,10 +26,14 @@ func (a *Available) Upgrade(s Site) (Plan, error) {
 
 // follows reports whether the monitors of a node or scope take a template's definition: the files have it, or Futago
 // ships it. Stored monitors of an earlier shipped version are left to the upgrade, which sends their findings together.
+// After it they follow, because the command line of an earlier release writes them back from old files.
 func (f *Files) follows(a *Available, on futago.FacilityID) bool {
+	if f.followed[a.Name] || !a.Shipped {
+		return f.followed[a.Name]
+	}
 	stored := f.Stored.findUse(a.Name, a.use)
-	awaitsUpgrade := stored != nil && stored.outdatedOn(on)
-	return f.followed[a.Name] || a.Shipped && !awaitsUpgrade
+	isOutdated := stored != nil && stored.outdatedOn(on)
+	return !isOutdated || f.IsUpgraded != nil && f.IsUpgraded()
 }
 
 // inferShippedVersions gives each monitor whose file names no version the newest shipped one that it equals.

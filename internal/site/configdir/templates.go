@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/futago/futago/internal/access"
@@ -19,6 +20,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/origin"
 	"github.com/futago/futago/internal/resource/yamljson"
@@ -120,6 +122,10 @@ func (p *Plan) readTemplates(ctx context.Context, files map[string][]byte) error
 	}
 	t := &p.templates
 	t.HasRepository = has(repositoryFile)
+	t.IsUpgraded = sync.OnceValue(func() bool {
+		status, err := p.client.Status(ctx)
+		return err == nil && status.ClusterVersion >= clusterversion.V9
+	})
 	t.Prune, t.derived, t.removed, t.superseded = p.prune, map[resource.Kind][]object{}, targets{}, targets{}
 	stored, err := p.fetchSite(ctx, has(repositoryFile))
 	if err != nil {
