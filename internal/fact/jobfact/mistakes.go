@@ -20,6 +20,9 @@ var (
 	UnitLacksZone = declare("unit-lacks-zone", "unit zone site",
 		"the schedule is in {zone}, and unit {unit} would take its business day from {site}; write time_zone: {zone} in the unit, or {site} if you mean that",
 		"スケジュールのタイムゾーンは {zone} ですが、ユニット {unit} の業務日は {site} で決まります。ユニットに time_zone: {zone}（意図どおりなら {site}）を記述してください")
+	ShellPattern = declare("shell-pattern", "pattern",
+		"file.path: only * and ? are wildcards, so {pattern} matches only itself; write * or ?, or add a trigger for each name",
+		"file.path: ワイルドカードは * と ? だけなので、{pattern} はその文字列自体にしか一致しません。* か ? を使うか、名前ごとにトリガーを追加してください")
 	// Mistake is one of them in a stored object.
 	Mistake = declare("mistake", "kind name cause", "{kind} {name}: {cause}", "{kind} {name}: {cause}")
 

@@ -12,11 +12,20 @@ import (
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/resource/tzdata/zone"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
-// Mistakes returns why a schedule would run its unit at the wrong time or for the wrong day.
+// shellPattern finds the alternatives and ranges that a shell expands in a file name, and an agent does not.
+var shellPattern = lazy.MustCompile(`\{[^{}/\\]*,[^{}/\\]*\}|\[[!^]?(?:\w-\w)+\]`)
+
+// Mistakes returns why a schedule would run its unit at the wrong time or for the wrong day, or a watch would find no file.
 // written is the trigger without the site's zone, as is the unit.
 func (x *Trigger) Mistakes(written *futago.Trigger, u futago.JobUnit, site sitezone.Zone, now time.Time) (list []*futago.Fact) {
+	if x.File != nil && !x.Disabled {
+		if pattern := shellPattern().FindString(x.File.Path); pattern != "" {
+			return []*futago.Fact{jobfact.ShellPattern.New(pattern)}
+		}
+	}
 	if x.schedule == nil || x.Disabled || x.Temporary {
 		return nil
 	}

@@ -81,3 +81,24 @@ func TestZonesThatDisagree(t *testing.T) {
 		}
 	}
 }
+
+func TestPatternsThatOnlyAShellExpands(t *testing.T) {
+	for path, isRefused := range map[string]bool{
+		"/in/*.{csv,tsv}":      true,
+		"/in/order-[0-9]*.csv": true,
+		"/in/*.csv":            false,
+		"/in/report[1].csv":    false,
+		"/in/{*}.xml":          false,
+		"/in/[to-do]*.csv":     false,
+	} {
+		written := futago.Trigger{Name: "t", File: &futago.TriggerFile{On: "db2", Path: path}}
+		written.Start.Unit = "u"
+		x, err := trigger.New(written, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := x.Mistakes(&written, futago.JobUnit{}, "", time.Time{}); (len(got) > 0) != isRefused {
+			t.Errorf("%s: got %v", path, got)
+		}
+	}
+}

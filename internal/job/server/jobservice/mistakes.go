@@ -32,7 +32,7 @@ func texts(facts []*futago.Fact) (list []string) {
 	return list
 }
 
-// mistakes returns those of a schedule with its unit. A trigger that is not valid has its own error.
+// mistakes returns those of a trigger with its unit. A trigger that is not valid has its own error.
 func (w *surroundings) mistakes(t futago.Trigger, now time.Time) []*futago.Fact {
 	x, err := trigger.New(w.zone.Trigger(t), w.calendars)
 	i := slices.IndexFunc(w.units, func(u futago.JobUnit) bool { return u.ID == t.Start.Unit })
