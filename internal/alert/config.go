@@ -120,6 +120,7 @@ var Routes = resource.Declare(resource.Declaration[Route]{
 	Doc:      "A route sends the alerts that it selects to channels.",
 	Example:  "name: everything\nchannels: [ops]\nescalate:\n  - {after: 15m, channels: [pager]}",
 	Validate: (*Route).check,
+	Faults:   (*Route).faults,
 	Estimate: func(r *Route) resource.Cost { return resource.Cost{AlertSteps: r.comparisons()} },
 	References: func(r *Route) []resource.Ref {
 		channel := resource.Ref{Field: "channels", Class: ClassChannel}

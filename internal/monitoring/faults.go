@@ -1,6 +1,9 @@
 package monitoring
 
 import (
+	"regexp/syntax"
+	"slices"
+
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/futago"
@@ -14,7 +17,35 @@ func (m *Monitor) Faults() (list []*futago.Fact) {
 	for _, metric := range m.invertedMetrics() {
 		list = append(list, inputfact.UpperLimits.New(metric))
 	}
+	if m.Log.ignoresEverything() {
+		list = append(list, inputfact.IgnoresEverything.New())
+	}
 	return list
+}
+
+// ignoresEverything is false for a nil check.
+func (l *Log) ignoresEverything() bool {
+	if l == nil || l.Ignore == "" {
+		return false
+	}
+	re, err := syntax.Parse(string(l.Ignore), syntax.Perl)
+	return l.Ignore == l.Match || err == nil && matchesAnywhere(re)
+}
+
+// matchesAnywhere reports whether an expression needs neither a character nor an anchor, and so matches every text.
+func matchesAnywhere(re *syntax.Regexp) bool {
+	switch re.Op {
+	case syntax.OpEmptyMatch, syntax.OpStar, syntax.OpQuest:
+		return true
+	case syntax.OpRepeat:
+		return re.Min == 0 || matchesAnywhere(re.Sub[0])
+	case syntax.OpAlternate, syntax.OpCapture, syntax.OpPlus:
+		return slices.ContainsFunc(re.Sub, matchesAnywhere)
+	case syntax.OpConcat:
+		return !slices.ContainsFunc(re.Sub, func(sub *syntax.Regexp) bool { return !matchesAnywhere(sub) })
+	default:
+		return false
+	}
 }
 
 func (m *Monitor) faultTexts() (list []string) {

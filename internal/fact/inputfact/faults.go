@@ -14,6 +14,21 @@ var (
 		English:  "thresholds.{metric}: low values raise no alert; write below: true with critical under warning, or below: false for upper limits",
 		Japanese: "thresholds.{metric}: 値が低くてもアラートになりません。critical を warning より小さくして below: true を、上限なら below: false を指定してください",
 	})
+	IgnoresEverything = fact.Declare(fact.Kind{
+		Code:     "ignores-everything",
+		English:  "log.ignore: matches every record that would be sent; narrow it, for example by removing a | at its start or end",
+		Japanese: "log.ignore: 送信対象のすべてのレコードに一致します。先頭や末尾の | を削除するなどして、条件を絞ってください",
+	})
+	ExceptsEverything = fact.Declare(fact.Kind{
+		Code: "excepts-everything", Params: "entry",
+		English:  "{entry}: leaves out every alert that the route selects; narrow that entry, or remove it",
+		Japanese: "{entry}: ルートが選択するすべてのアラートを除外します。この項目の条件を絞るか、削除してください",
+	})
+	RouteLacksInfo = fact.Declare(fact.Kind{
+		Code:     "route-lacks-info",
+		English:  "priorities: job-started and job-ended have the priority info, which a route sends only if it is listed; write priorities: [info]",
+		Japanese: "priorities: job-started と job-ended の優先度は info で、ルートは指定された場合にのみ送信します。priorities: [info] と書いてください",
+	})
 	SelectsEverything = fact.Declare(fact.Kind{
 		Code:     "selects-everything",
 		English:  "all: the silence has no selector, so it would withhold every alert; write all: true if that is meant",
@@ -60,6 +75,13 @@ var (
 		Advice:         "finish that work with futago job retry, or give it up with futago job waive",
 		Japanese:       "毎回の実行が必要なジョブに未完了の作業があるため、次のアラートは解決しません: {alerts}",
 		JapaneseAdvice: "futago job retry で完了するか、futago job waive で放棄してください",
+	})
+	FolderIsEmpty = fact.Declare(fact.Kind{
+		Code: "folder-is-empty", Params: "folder objects",
+		English:        "the folder {folder} is empty, and --prune would remove {objects}",
+		Advice:         "check out its files, as with git submodule update --init, or remove the folder",
+		Japanese:       "フォルダー {folder} が空で、--prune は {objects} を削除してしまいます",
+		JapaneseAdvice: "git submodule update --init などでファイルを取得するか、フォルダーを削除してください",
 	})
 	FileIsEmpty = fact.Declare(fact.Kind{
 		Code: "file-is-empty", Params: "file objects",

@@ -31,6 +31,7 @@ func storedFaults(ctx context.Context, r *task.Replica) (facts []*futago.Fact, _
 	err := errors.Join(
 		addFaults(ctx, r, &facts, monitoring.Monitors, func(m *monitoring.Monitor) string { return m.Name }),
 		addFaults(ctx, r, &facts, eventrule.Rules, func(r *eventrule.Rule) string { return r.Name }),
+		addFaults(ctx, r, &facts, alert.Routes, func(r *alert.Route) string { return r.Name }),
 		addFaults(ctx, r, &facts, alert.Silences, func(s *alert.Silence) string { return s.Name }),
 		addFaults(ctx, r, &facts, templates.Templates, func(t *templates.Template) string { return t.Name }),
 	)

@@ -164,13 +164,38 @@ func linksToFolder(path string, entry fs.DirEntry) bool {
 // content finds a line that is more than a comment or a separator of documents.
 var content = lazy.MustCompile(`(?m)^(?:---)?[ \t]*(?:[^\s#.-]|-[ \t]|-$)`)
 
+// nullDocument finds what tools such as yq print for a missing value.
+var nullDocument = lazy.MustCompile(`(?m)^(?:---)?[ \t]*(?:null|Null|NULL|~)[ \t\r]*$`)
+
+// emptyFolders returns a folder without entries for each standard name that has one.
+// Git leaves such a folder for a submodule that is not checked out.
+func emptyFolders(dir string) map[string]string {
+	empty := map[string]string{}
+	for _, standard := range standardFiles() {
+		_ = fs.WalkDir(os.DirFS(dir), strings.TrimSuffix(standard, ".yaml"), func(name string, entry fs.DirEntry, err error) error {
+			switch {
+			case err != nil || !entry.IsDir():
+				return err // the folder is optional, and readFiles reports one that cannot be read
+			case strings.HasPrefix(entry.Name(), "."):
+				return fs.SkipDir
+			}
+			entries, err := os.ReadDir(filepath.Join(dir, name))
+			if err == nil && len(entries) == 0 {
+				empty[standard] = name
+			}
+			return err
+		})
+	}
+	return empty
+}
+
 // blankFiles returns the name of a file without a document for each standard name that has one.
 func blankFiles(files map[string][]source) map[string]string {
 	blank := map[string]string{}
 	for standard, sources := range files {
 		for _, s := range sources {
 			text, _ := textfile.Decode(s.text) // the parser reports the error
-			if !content().MatchString(text) {
+			if !content().MatchString(nullDocument().ReplaceAllString(text, "")) {
 				blank[standard] = s.name
 			}
 		}

@@ -52,6 +52,8 @@ type Plan struct {
 	client      *client.Client
 	prune       bool
 	isForced    bool
+	// emptyFolders has the name of a folder without entries, by its standard name.
+	emptyFolders map[string]string
 	// blank has the name of a file without a document, by its standard name.
 	blank   map[string]string
 	secrets masker
@@ -96,6 +98,7 @@ func (r *Resolver) NewPlan(ctx context.Context, c *client.Client, dir string, pr
 		return nil, err
 	}
 	p := &Plan{client: c, prune: prune, sources: namesOf(sources), blank: blankFiles(sources)}
+	p.emptyFolders = emptyFolders(dir)
 	p.templates.MonitorsElsewhere = leavesOut(dir, fileOf(monitoring.Monitors))
 	return p.build(ctx, files)
 }
@@ -280,6 +283,9 @@ func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (
 	unlisted := slices.DeleteFunc(slices.Clone(c.extra), func(name string) bool { return p.templates.prunes(c.kind, name, false) })
 	if blank := p.blank[c.file()]; blank != "" && len(unlisted) > 0 {
 		return inputfact.FileIsEmpty.Error(futago.CodeInvalid, blank, human.Few(unlisted))
+	}
+	if folder := p.emptyFolders[c.file()]; folder != "" && len(unlisted) > 0 {
+		return inputfact.FolderIsEmpty.Error(futago.CodeInvalid, folder, human.Few(unlisted))
 	}
 	for i := 0; err == nil && i < len(c.extra); i++ {
 		err = p.pruned.add(c.kind, extra[c.extra[i]])
