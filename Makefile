@@ -63,7 +63,7 @@ container: optimised agent ## build: build/futago-container.tar, an image for Po
 	SERVED_DIR=$(BIN) packaging/container.sh $(BIN)/futago $(shell $(GO) env GOARCH) build/futago-container.tar
 
 bin/nfpm:
-	env -u GOOS -u GOARCH GOBIN=$(CURDIR)/bin $(COMPILE) $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.2
+	env -u GOOS -u GOARCH GOBIN=$(CURDIR)/bin $(COMPILE) $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.1
 
 image: optimised ## build: build/futago.qcow2, .ova and .vhdx, a virtual machine with Debian and Futago; see docs/image.md
 	packaging/image.sh

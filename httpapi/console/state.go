@@ -116,6 +116,9 @@ func stateOfOrder(r futago.Run) State {
 		if r.Result.ExitCode != 0 {
 			return State{fmt.Sprintf("exit %d", r.Result.ExitCode), "bad"}
 		}
+		if r.CutShort() {
+			return State{"outcome unknown", "bad"}
+		}
 		return State{"exit 0", "good"}
 	case futago.RunStateIndeterminate:
 		return State{"outcome unknown", "bad"}

@@ -42327,6 +42327,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/TimelinePage"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":

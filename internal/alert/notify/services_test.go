@@ -57,8 +57,9 @@ func TestServicesKeepDeviceTextInert(t *testing.T) {
 	n := alert.Notice{
 		ID: 1, Name: "link", Priority: alert.Critical,
 		Message: "down\n```\n</pre> [/code] [toall] [To:1] <users/all> <!channel> <a|b> @everyone",
+
+		Link: link,
 	}
-	n.Link = link
 	for preset, want := range map[string]struct{ markup, body, query string }{
 		"discord":     {"", `"allowed_mentions":{"parse":[]}`, "wait"},
 		"mattermost":  {"<", `"text":`, ""},

@@ -402,7 +402,7 @@ func (e *editing) addTemplate(name string, d definition) {
 func editAtRandom(o *owners, seed uint64, steps int, prunes bool) {
 	e := editing{
 		owners: o, rand: rand.New(rand.NewPCG(seed, 7)), api: o.connect(), prunes: prunes,
-		model: model{templates: map[string]*modelTemplate{}, others: o.running()},
+		templates: map[string]*modelTemplate{}, others: o.running(),
 	}
 	o.edit(importing(`{nodes: [{id: a}, {id: b}, {id: k}, {id: c}], scopes: [{id: S, nodes: [c]}, {id: theirs, nodes: [a, c]}]}`, false))
 	o.setJob("theirs", sitesScope)

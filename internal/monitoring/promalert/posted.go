@@ -116,9 +116,10 @@ func (p *Posted) Signal(nodes *node.Index, now time.Time) alert.Signal {
 		Source: alert.FromPrometheus, Name: p.Labels[labelAlertName], Key: keyOf(labels),
 		Priority: alert.Critical, Message: cmp.Or(messageOf(p.Annotations), "firing in Prometheus"), Expire: resolveTimeout,
 		Labels: p.Labels, Annotations: p.Annotations,
+
+		Node:   cmp.Or(string(Registered(nodes, labels)), HostOf(labels.Get(exposition.Instance))),
+		Detail: strings.Join(slices.DeleteFunc([]string{p.GeneratorURL, string(labels.Append(nil))}, func(s string) bool { return s == "" }), "\n"),
 	}
-	s.Node = cmp.Or(string(Registered(nodes, labels)), HostOf(labels.Get(exposition.Instance)))
-	s.Detail = strings.Join(slices.DeleteFunc([]string{p.GeneratorURL, string(labels.Append(nil))}, func(s string) bool { return s == "" }), "\n")
 	if IsWarning(labels.Get(labelSeverity)) {
 		s.Priority = alert.Warning
 	}
