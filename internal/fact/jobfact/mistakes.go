@@ -11,6 +11,9 @@ var (
 	RelativeDirectory = declare("relative-directory", "job directory",
 		"job {job}: directory {directory} is not expanded; give an absolute path",
 		"ジョブ {job}: ディレクトリ {directory} は展開されません。絶対パスを指定してください")
+	ConditionsContradict = declare("conditions-contradict", "job other",
+		"job {job} can never start, because its conditions require different statuses of job {other}; write any instead of all, or list the statuses in one ended",
+		"ジョブ {job} の待ち条件はジョブ {other} に異なる終了状態を同時に求めるため、開始できません。all の代わりに any を使うか、終了状態を 1 つの ended に列挙してください")
 	UnexpandedPath = declare("unexpanded-path", "job name",
 		"job {job}: $ and ~ are not expanded in env; list all directories of {name}, or export it in the command",
 		"ジョブ {job}: env の $ と ~ は展開されません。{name} のディレクトリをすべて列挙するか、コマンド内で export してください")

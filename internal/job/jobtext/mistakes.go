@@ -13,7 +13,7 @@ import (
 	"github.com/futago/futago/internal/text/lazy"
 )
 
-// Mistakes returns the texts of a unit that cannot do what they seem to. onWindows reports whether all nodes of a place run Windows.
+// Mistakes returns the texts and conditions of a unit that cannot do what they seem to. onWindows reports whether all nodes of a place run Windows.
 func Mistakes(u *futago.JobUnit, onWindows func(on string) bool) (list []*futago.Fact) {
 	for _, v := range u.Variables {
 		if v.Value == nil || v.Type == futago.JobTypeSecret {
@@ -26,6 +26,9 @@ func Mistakes(u *futago.JobUnit, onWindows func(on string) bool) (list []*futago
 		}
 	}
 	batch.First(&u.Job, func(j *futago.Job) bool {
+		if other := contradicted(j.When); other != "" {
+			list = append(list, jobfact.ConditionsContradict.New(j.ID, other))
+		}
 		if j.Run == nil {
 			return false
 		}
@@ -80,6 +83,42 @@ func unexpandedPaths(j *futago.Job) (list []*futago.Fact) {
 		if strings.HasSuffix(name, "PATH") && unexpanded.MatchString(j.Run.Env[name]) {
 			list = append(list, jobfact.UnexpandedPath.New(j.ID, name))
 		}
+	}
+	return list
+}
+
+// contradicted returns a job of which a condition requires statuses that exclude each other, or "".
+func contradicted(when *futago.JobCondition) futago.JobID {
+	if when == nil {
+		return ""
+	}
+	possible := map[futago.JobID][]futago.JobStatus{}
+	for _, w := range required(*when) {
+		statuses := w.Ended
+		if statuses == nil && w.Values == "" {
+			statuses = []futago.JobStatus{futago.JobNormal}
+		}
+		if w.Job == "" || w.Unit != "" || len(statuses) == 0 || slices.Contains(statuses, futago.JobAny) {
+			continue
+		}
+		if earlier, isNamed := possible[w.Job]; isNamed {
+			statuses = slices.DeleteFunc(slices.Clone(statuses), func(s futago.JobStatus) bool { return !slices.Contains(earlier, s) })
+		}
+		if len(statuses) == 0 {
+			return w.Job
+		}
+		possible[w.Job] = statuses
+	}
+	return ""
+}
+
+// required returns the parts of a condition that must all be met.
+func required(w futago.JobCondition) (list []futago.JobCondition) {
+	if w.All == nil {
+		return []futago.JobCondition{w}
+	}
+	for _, part := range w.All {
+		list = append(list, required(part)...)
 	}
 	return list
 }

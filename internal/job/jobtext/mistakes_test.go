@@ -26,3 +26,24 @@ func TestMistakes(t *testing.T) {
 		}
 	}
 }
+
+func TestContradictingConditions(t *testing.T) {
+	for when, refused := range map[string]bool{
+		`{all: [{job: a}, {job: a, ended: [abnormal]}]}`:                          true,
+		`{all: [{job: a, ended: [warning]}, {all: [{time: "23:00"}, {job: a}]}]}`: true,
+		`{any: [{job: a}, {job: a, ended: [abnormal]}]}`:                          false,
+		`{all: [{job: a}, {job: a, ended: [any]}]}`:                               false,
+		`{all: [{job: a}, {job: a, ended: [normal, warning]}]}`:                   false,
+		`{all: [{job: a, values: "3"}, {job: a, ended: [abnormal]}]}`:             false,
+		`{all: [{job: a}, {job: b, ended: [abnormal]}]}`:                          false,
+		`{all: [{job: a}, {unit: other, job: a, ended: [abnormal]}]}`:             false,
+	} {
+		u, err := yamljson.ReadOne[futago.JobUnit]([]byte("{id: u, jobs: [{id: a}, {id: b}, {id: c, when: " + when + "}]}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := jobtext.Mistakes(&u, func(string) bool { return false }); (len(got) > 0) != refused {
+			t.Errorf("%s: got %v", when, got)
+		}
+	}
+}
