@@ -165,7 +165,7 @@ func (s section) send(ctx context.Context, c *client.Client, key string, b batch
 		return b.objects, err
 	default:
 		var effects []resource.Object
-		err = c.Do(ctx, http.MethodPost, s.info.Path()+query, key, docsOf(b.objects), &effects)
+		err = sendForcing(ctx, c, dryRun || b.isForced, http.MethodPost, s.info.Path()+query, key, docsOf(b.objects), &effects)
 		for i, o := range b.objects {
 			if i >= len(effects) || effects[i].Effect != "unchanged" {
 				changed = append(changed, o)

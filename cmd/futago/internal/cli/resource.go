@@ -115,6 +115,18 @@ func (c *KindShowCmd[T]) Run(e *Env) error {
 type KindSetCmd[T any] struct {
 	File   []string `arg:"" help:"YAML or JSON, with --- between documents. - is standard input."`
 	DryRun bool     `help:"Validate and report the effect without changing anything."`
+	Force  bool     `help:"Also if it discards a backlog, ends a silence that is in effect, or removes what is in use."`
+}
+
+func (c *KindSetCmd[T]) query() string {
+	q := url.Values{}
+	if c.DryRun {
+		q.Set("dry_run", "true")
+	}
+	if c.Force {
+		q.Set("force", "true")
+	}
+	return strings.TrimSuffix("?"+q.Encode(), "?")
 }
 
 // Help shows an example.
@@ -177,10 +189,10 @@ func (c *KindSetCmd[T]) Run(e *Env) error {
 	defer cl.Close()
 	noteReachOfSet(e, cl, list)
 	if len(list) == 1 && !c.DryRun {
-		err = cl.Do(e.Ctx, http.MethodPut, ObjectPath(k, set[0].Name), NewKey(), list[0], &set[0].Value)
+		err = cl.Do(e.Ctx, http.MethodPut, ObjectPath(k, set[0].Name)+c.query(), NewKey(), list[0], &set[0].Value)
 	} else {
 		e.Written.WantsChanges = true
-		err = cl.Do(e.Ctx, http.MethodPost, k.Path()+DryRunQuery(c.DryRun), NewKey(), list, &set)
+		err = cl.Do(e.Ctx, http.MethodPost, k.Path()+c.query(), NewKey(), list, &set)
 	}
 	err = withPlace(err, c.File, texts)
 	for i := 0; err == nil && i < len(set); i++ {
