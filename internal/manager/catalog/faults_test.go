@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/loss"
 	"github.com/futago/futago/internal/site/configdir"
 )
 
@@ -119,4 +120,33 @@ func TestFailingDestinationKeepsItsBacklog(t *testing.T) {
 	d.forces = true
 	d.applyTwice(api, map[string][]byte{"destinations.yaml": []byte("[]")}, true)
 	d.stores(destination.Destinations, "x", "")
+}
+
+func TestBacklogOfAFailureWithoutAnAlertNeedsForce(t *testing.T) {
+	const ofEvents = `"syslog":{"address":"127.0.0.1:514"}`
+	d := declared{owners: newOwners(t)}
+	d.Must(d.trySet(destination.Destinations, ofEvents))
+	d.Must(d.trySet(destination.Destinations, `"remote_write":{"url":"http://127.0.0.1:1/write"}`))
+	d.Write("destinations", func(b *record.Batch) error {
+		return destination.Cursors.Put(b, "x", destination.Cursor{Samples: true, Problem: "connection refused"})
+	})
+
+	if err := d.try(destination.Destinations, resource.Change{Remove: "x"}); !loss.IsRefusal(err) {
+		t.Errorf("a removal has returned %v, want a refusal", err)
+	}
+	if err := d.trySet(destination.Destinations, ofEvents); !loss.IsRefusal(err) {
+		t.Errorf("a change to events has returned %v, want a refusal", err)
+	}
+	d.Must(d.trySet(destination.Destinations, `"remote_write":{"url":"http://127.0.0.1:2/write"}`))
+
+	api := d.connect()
+	files := map[string][]byte{"destinations.yaml": []byte(`{"name":"x",` + ofEvents + `}`)}
+	plan, err := configdir.PlanFiles(t.Context(), api, files, false)
+	d.Must(err)
+	if err := plan.Refusal(); !loss.IsRefusal(err) {
+		t.Errorf("the plan has returned %v, want a refusal", err)
+	}
+	d.forces = true
+	d.applyTwice(api, files, false)
+	d.stores(destination.Destinations, "x", `"syslog"`)
 }

@@ -24,10 +24,11 @@ func (p plan) refuseLosses(request *resource.Request) error {
 	}))
 }
 
-// findBacklogs finds the removed destinations that are failing, and whose receiver no other has.
+// findBacklogs finds the failing destinations that are removed or change between samples and events, and whose receiver no other has.
 func (x *aftermath) findBacklogs(ctx context.Context) error {
 	return eachRewrite(ctx, x, destination.Destinations, func(old, next *destination.Destination) error {
-		if next != nil {
+		keepsCursor := next != nil && (next.RemoteWrite == nil) == (old.RemoteWrite == nil)
+		if keepsCursor {
 			return nil
 		}
 		after := x.newOverlay(x.before, futago.RepositoryChange{})
@@ -38,10 +39,25 @@ func (x *aftermath) findBacklogs(ctx context.Context) error {
 		if err != nil || slices.ContainsFunc(others, old.SharesReceiver) {
 			return err
 		}
-		return alert.EachOpenSubject(ctx, x.Replica.Records(), func(s alert.Subject) {
-			if s.Source == alert.FromSystem && s.Name == destination.FailedAlert && s.Key == old.Name {
-				x.losses = append(x.losses, effect.Loss{Kind: effect.LostBacklog, Of: objectOf(destination.Destinations, old.Name), What: old.Name, NeedsForce: true})
-			}
-		})
+		failing, err := isFailing(ctx, x.Replica.Records(), old.Name)
+		if failing {
+			x.losses = append(x.losses, effect.Loss{Kind: effect.LostBacklog, Of: objectOf(destination.Destinations, old.Name), What: old.Name, NeedsForce: true})
+		}
+		return err
 	})
+}
+
+// isFailing reports whether a destination has its alert, or a backlog from a failure, which may be too recent for an alert.
+func isFailing(ctx context.Context, r record.Reader, name string) (bool, error) {
+	cursor, _, err := destination.Cursors.Get(ctx, r, name)
+	if err != nil {
+		return false, err
+	}
+	hasAlert := false
+	err = alert.EachOpenSubject(ctx, r, func(s alert.Subject) {
+		if s.Source == alert.FromSystem && s.Name == destination.FailedAlert && s.Key == name {
+			hasAlert = true
+		}
+	})
+	return hasAlert || cursor.Problem != "", err
 }
