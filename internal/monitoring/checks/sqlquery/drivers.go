@@ -82,15 +82,16 @@ func mysqlRejected(err error) bool {
 	return ok && slices.Contains([]uint16{1045, 1698, 3118, 3955, 4150, 4151}, e.Number)
 }
 
-// RefusesAccount reports whether a server that runs has refused only this account or its host, without judging its password.
+// RefusesAccount reports whether a server that runs has refused only this account or its host, without finding its password wrong.
 func RefusesAccount(err error) bool {
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		const noRule, noPrivilege, tooMany = "28000", "42501", "53300"
 		return e.Code == noRule || e.Code == noPrivilege || e.Code == tooMany && e.Routine == "InitializeSessionUserId"
 	}
 	const noDatabase, hostBlocked, hostUnknown, tooManyOfUser, limitOfUser = 1044, 1129, 1130, 1203, 1226
+	const mustSetPassword, passwordExpired = 1820, 1862
 	e, ok := errors.AsType[*mysql.MySQLError](err)
-	return ok && slices.Contains([]uint16{noDatabase, hostBlocked, hostUnknown, tooManyOfUser, limitOfUser}, e.Number)
+	return ok && slices.Contains([]uint16{noDatabase, hostBlocked, hostUnknown, tooManyOfUser, limitOfUser, mustSetPassword, passwordExpired}, e.Number)
 }
 
 // Reply returns the message with which PostgreSQL, MariaDB or MySQL has answered, or "".
