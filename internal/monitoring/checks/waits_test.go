@@ -2,6 +2,7 @@ package checks
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -31,15 +32,17 @@ func TestPostgreSQL_Waits(t *testing.T) {
 	session("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*), pg_advisory_lock(1) FROM orders;", "")
 	session("", "SELECT pg_advisory_lock(1);")
 	session("", "CREATE INDEX CONCURRENTLY ON other (n);")
+	session("", "SELECT pg_sleep(0.5); VACUUM other;")
 	await("transactions", `^ ok oldest_seconds=[3-9] dump_seconds=0 wait_seconds=0 \n`)
-	session("", "ALTER TABLE orders ADD m int;")
-	await("transactions", `wait_seconds=[1-9] session \d+ waits for session \d+ of postgres \(psql, idle in transaction\)`)
+	session("SET lock_timeout = 2000;", strings.Repeat("ALTER TABLE orders ADD m int;", 60))
+	await("transactions", `wait_seconds=([3-9]|\d\d) session \d+ waits for session \d+ of postgres \(psql, idle in transaction\)`)
 	p.Run(`psql -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'psql' AND pid <> pg_backend_pid()"`)
 
 	p.Run(`psql -c "ALTER USER mon CONNECTION LIMIT 0"`)
 	await("connections", `^ warning .*refuses the account mon: too many connections for role`)
 	p.Run(`psql -c "ALTER USER mon CONNECTION LIMIT -1" -c "ALTER SYSTEM SET synchronous_standby_names = 'gone'" -c 'SELECT pg_reload_conf()'`)
 	monitoringtest.Await(t, "gone", func() string { return p.Run(`psql -c 'SHOW synchronous_standby_names'`) })
+	await("replication", `without its synchronous standby`)
 	session("", "SELECT pg_sleep(1); INSERT INTO other VALUES (1);")
 	await("transactions", `wait_seconds=[1-9] commits wait for the synchronous standby gone`)
 }
@@ -68,14 +71,17 @@ func TestMariaDB_Waits(t *testing.T) {
 	session("BEGIN; UPDATE t SET depth = 1; SELECT get_lock(user(), 0);", "")
 	session("", "SELECT get_lock(user(), 600);")
 	await("transactions", `^ ok oldest_seconds=[3-9] dump_seconds=0 wait_seconds=0 \n`)
-	session("", "UPDATE t SET depth = 2;")
-	await("transactions", `wait_seconds=[1-9] session \d+ waits for a row lock of session \d+`)
+	const retry = "BEGIN NOT ATOMIC DECLARE CONTINUE HANDLER FOR 1205 DO 0; LOOP UPDATE t SET depth = 2; END LOOP; END//"
+	session("SET innodb_lock_wait_timeout = 1;", "DELIMITER //\n"+retry)
+	await("transactions", `wait_seconds=([3-9]|\d\d) session \d+ waits for a row lock of session \d+`)
 	endSessions()
 	session("FLUSH TABLES WITH READ LOCK;", "")
 	session("", "INSERT INTO t VALUES (1, 1);")
 	await("transactions", `wait_seconds=[1-9] session \d+ is waiting for backup lock`)
 	endSessions()
 
+	p.Run(client + `-e "ALTER USER mon@'127.0.0.1' PASSWORD EXPIRE"`)
+	await("connections", `^ warning .*refuses the account mon: .*SET PASSWORD`)
 	p.Run(client + `-e "ALTER USER mon@'127.0.0.1' WITH MAX_USER_CONNECTIONS -1"`)
 	await("connections", `^ warning .*refuses the account mon: .*max_user_connections`)
 }

@@ -14,6 +14,7 @@ parameters:
 - {name: transaction_seconds, description: Age of a transaction that raises a warning., sets: [postgresql-transactions.thresholds.oldest_seconds.warning]}
 - {name: dump_seconds, description: Age of a dump that raises a warning., sets: [postgresql-transactions.thresholds.dump_seconds.warning]}
 - {name: wait_seconds, description: A client's wait for a lock or a standby that raises a warning., sets: [postgresql-transactions.thresholds.wait_seconds.warning]}
+- {name: wait_critical_seconds, description: A client's wait that is critical., sets: [postgresql-transactions.thresholds.wait_seconds.critical]}
 - {name: lag_seconds, description: Replication lag that raises a warning., sets: [postgresql-replication.thresholds.lag_seconds.warning]}
 - {name: slot_bytes, description: WAL behind a slot that raises a warning., sets: [postgresql-slots.thresholds.retained_bytes.warning]}
 down: postgresql-connections
@@ -41,7 +42,9 @@ monitors:
     driver: postgres
     port: 5432
     database: postgres
-    # A concurrent index build waits for a virtualxid. Only version 14 and later say when the wait for a lock began.
+    # A concurrent index build waits for a virtualxid, and other maintenance for a ShareUpdateExclusiveLock.
+    # Only version 14 and later say when the wait for a lock began.
+    # Clients may time out and try again, so a wait counts from the blocking session's last step if that is earlier.
     query: |-
       SELECT CASE WHEN pg_has_role('pg_read_all_stats', 'usage')
         THEN coalesce(round(max(age) FILTER (WHERE NOT is_dump)), 0) END AS oldest_seconds,
@@ -53,13 +56,16 @@ monitors:
       FROM (SELECT extract(epoch FROM clock_timestamp() - xact_start) AS age,
           application_name IN ('pg_dump', 'pg_dumpall') AS is_dump,
           CASE WHEN wait_event = 'SyncRep' THEN extract(epoch FROM clock_timestamp() - query_start)
-            WHEN is_blocked THEN extract(epoch FROM clock_timestamp() - coalesce((SELECT min((to_jsonb(l) ->> 'waitstart')::timestamptz)
-              FROM pg_locks AS l WHERE l.pid = a.pid AND NOT l.granted), query_start)) END AS waited,
+            WHEN is_blocked THEN extract(epoch FROM clock_timestamp() - least(coalesce((SELECT min((to_jsonb(l) ->> 'waitstart')::timestamptz)
+              FROM pg_locks AS l WHERE l.pid = a.pid AND NOT l.granted), query_start),
+              (SELECT min(b.state_change) FROM pg_stat_activity AS b
+                WHERE b.pid = ANY (pg_blocking_pids(a.pid)) AND b.backend_type = 'client backend' AND b.xact_start IS NOT NULL))) END AS waited,
           CASE WHEN wait_event = 'SyncRep' THEN 'commits wait for the synchronous standby ' || current_setting('synchronous_standby_names')
             WHEN is_blocked THEN 'session ' || pid || ' waits for ' || coalesce((
               SELECT concat('session ', b.pid, ' of ', b.usename, ' (', concat_ws(', ', nullif(b.application_name, ''), b.state), ')')
               FROM pg_stat_activity AS b WHERE b.pid = ANY (pg_blocking_pids(a.pid)) ORDER BY b.xact_start LIMIT 1), 'a prepared transaction') END AS cause
-        FROM (SELECT *, wait_event_type = 'Lock' AND wait_event NOT IN ('advisory', 'virtualxid') AS is_blocked
+        FROM (SELECT *, wait_event_type = 'Lock' AND wait_event NOT IN ('advisory', 'virtualxid')
+            AND pid NOT IN (SELECT pid FROM pg_locks WHERE NOT granted AND mode = 'ShareUpdateExclusiveLock') AS is_blocked
           FROM pg_stat_activity WHERE backend_type = 'client backend') AS a) AS sessions
   confirm: 2
   failure: warning
@@ -78,7 +84,12 @@ monitors:
         WHEN NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming') THEN NULL
         WHEN pg_last_wal_replay_lsn() >= pg_last_wal_receive_lsn() THEN 0
         ELSE round(extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp())) END AS lag_seconds,
-        CASE WHEN NOT pg_is_in_recovery() THEN 'not needed'
+        CASE WHEN NOT pg_is_in_recovery() AND current_setting('synchronous_standby_names') <> ''
+          AND current_setting('synchronous_commit') NOT IN ('off', 'local')
+          AND (SELECT count(*) FROM pg_stat_replication WHERE coalesce(sync_state, 'hidden') <> 'async')
+            < coalesce(substring(current_setting('synchronous_standby_names') FROM '([0-9]+) *[(]')::int, 1)
+          THEN 'without its synchronous standby'
+        WHEN NOT pg_is_in_recovery() THEN 'not needed'
         WHEN EXISTS (SELECT FROM pg_stat_wal_receiver) THEN 'connected' ELSE 'not connected to the primary' END AS replication,
         pg_is_in_recovery()::int AS standby
     require: {replication: ^(not needed|connected)$}
@@ -158,6 +169,7 @@ parameters:
 - {name: transaction_seconds, description: Age of a transaction that raises a warning., sets: [mariadb-transactions.thresholds.oldest_seconds.warning]}
 - {name: dump_seconds, description: Age of a dump that raises a warning., sets: [mariadb-transactions.thresholds.dump_seconds.warning]}
 - {name: wait_seconds, description: A client's wait for a lock or a standby that raises a warning., sets: [mariadb-transactions.thresholds.wait_seconds.warning]}
+- {name: wait_critical_seconds, description: A client's wait that is critical., sets: [mariadb-transactions.thresholds.wait_seconds.critical]}
 down: mariadb-connections
 service: true
 monitors:
@@ -184,7 +196,10 @@ monitors:
         coalesce(substring_index(group_concat(if(waited > 0, cause, NULL) ORDER BY waited DESC SEPARATOR '|'), '|', 1), '') AS cause
       FROM (SELECT timestampdiff(SECOND, trx_started, convert_tz(now(), @@time_zone, 'SYSTEM')) AS age,
           trx_query LIKE 'SELECT /*!40001 SQL_NO_CACHE */%' AS is_dump,
-          timestampdiff(SECOND, trx_wait_started, convert_tz(now(), @@time_zone, 'SYSTEM')) AS waited,
+          greatest(timestampdiff(SECOND, trx_wait_started, convert_tz(now(), @@time_zone, 'SYSTEM')), coalesce(NULL /*M! , (SELECT max(p.time)
+            FROM information_schema.innodb_lock_waits AS w JOIN information_schema.innodb_trx AS b ON b.trx_id = w.blocking_trx_id
+            JOIN information_schema.processlist AS p ON p.id = b.trx_mysql_thread_id
+            WHERE w.requesting_trx_id = t.trx_id AND p.command IN ('Sleep', 'Query', 'Execute')) */, 0)) AS waited,
           concat_ws(' of session ', concat('session ', trx_mysql_thread_id, ' waits for a row lock'), NULL /*M! , (SELECT min(b.trx_mysql_thread_id)
             FROM information_schema.innodb_lock_waits AS w JOIN information_schema.innodb_trx AS b ON b.trx_id = w.blocking_trx_id
             WHERE w.requesting_trx_id = t.trx_id AND b.trx_state <> 'LOCK WAIT') */) AS cause
@@ -229,6 +244,7 @@ parameters:
 - {name: transaction_seconds, description: Age of a transaction that raises a warning., sets: [mysql-transactions.thresholds.oldest_seconds.warning]}
 - {name: dump_seconds, description: Age of a dump that raises a warning., sets: [mysql-transactions.thresholds.dump_seconds.warning]}
 - {name: wait_seconds, description: A client's wait for a lock or a standby that raises a warning., sets: [mysql-transactions.thresholds.wait_seconds.warning]}
+- {name: wait_critical_seconds, description: A client's wait that is critical., sets: [mysql-transactions.thresholds.wait_seconds.critical]}
 down: mysql-connections
 service: true
 monitors:
@@ -257,7 +273,10 @@ monitors:
         coalesce(substring_index(group_concat(if(waited > 0, cause, NULL) ORDER BY waited DESC SEPARATOR '|'), '|', 1), '') AS cause
       FROM (SELECT timestampdiff(SECOND, trx_started, convert_tz(now(), @@time_zone, 'SYSTEM')) AS age,
           trx_query LIKE 'SELECT /*!40001 SQL_NO_CACHE */%' AS is_dump,
-          timestampdiff(SECOND, trx_wait_started, convert_tz(now(), @@time_zone, 'SYSTEM')) AS waited,
+          greatest(timestampdiff(SECOND, trx_wait_started, convert_tz(now(), @@time_zone, 'SYSTEM')), coalesce(NULL /*M! , (SELECT max(p.time)
+            FROM information_schema.innodb_lock_waits AS w JOIN information_schema.innodb_trx AS b ON b.trx_id = w.blocking_trx_id
+            JOIN information_schema.processlist AS p ON p.id = b.trx_mysql_thread_id
+            WHERE w.requesting_trx_id = t.trx_id AND p.command IN ('Sleep', 'Query', 'Execute')) */, 0)) AS waited,
           concat_ws(' of session ', concat('session ', trx_mysql_thread_id, ' waits for a row lock'), NULL /*M! , (SELECT min(b.trx_mysql_thread_id)
             FROM information_schema.innodb_lock_waits AS w JOIN information_schema.innodb_trx AS b ON b.trx_id = w.blocking_trx_id
             WHERE w.requesting_trx_id = t.trx_id AND b.trx_state <> 'LOCK WAIT') */) AS cause
