@@ -80,6 +80,17 @@ func TestShipped(t *testing.T) {
 		{"the device's own limit", Sensors, "E.171.12.11.1.8.1.2.1=81; E.171.12.11.1.8.1.3.1=79; M.1.2.0=.E.171.10.1", "Temperature 1 degraded [celsius=81] the reading is 81 °C, above the device's limit of 79 °C"},
 		{"a placeholder is no temperature", Sensors, "E.25506.2.6.1.1.1.1.12.1=65535; E.25506.2.6.1.1.1.1.12.2=40", "2 [celsius=40]"},
 		{"a UPS on battery", Sensors, "M.33.1.2.1.0=2; M.33.1.2.4.0=80; M.33.1.4.1.0=5", "Battery [charge_percent=80] normal; Output source failed [] on battery; the charge is 80%"},
+		{"an APC UPS without a battery", Sensors, "E.318.1.1.1.2.1.1.0=5", "Battery failed [] no battery is connected"},
+		{
+			"an Eaton UPS", Sensors, "E.534.1.2.1.0=90; E.534.1.4.1.0=110; E.534.1.4.5.0=3",
+			"Battery [runtime_minutes=1.5]; Output [load_percent=110] normal",
+		},
+		{"an Eaton UPS on battery", Sensors, "E.534.1.4.5.0=5", "Output failed [] on battery"},
+		{"an Eaton UPS in a test", Sensors, "E.534.1.4.5.0=5; E.534.1.8.2.0=4; E.534.1.3.4.1.2.1=230", "Output [] battery test"},
+		{
+			"an Eaton UPS with both MIBs", Sensors, "E.534.1.2.1.0=90; E.534.1.4.1.0=40; E.534.1.4.5.0=3; M.33.1.2.1.0=2; M.33.1.4.1.0=3",
+			"Battery [] normal; Output source [] normal",
+		},
 		{"toner", Sensors, "M.43.11.1.1.6.1.1=Black; M.43.11.1.1.8.1.1=200; M.43.11.1.1.9.1.1=0; M.43.11.1.1.8.1.2=-2; M.43.11.1.1.9.1.2=-3", "Black degraded [level_percent=0] empty; the level is 0%; 1.2 [] available"},
 		{"a bad state has its reading", Sensors, "E.9.9.13.1.3.1.2.1=Inlet; E.9.9.13.1.3.1.3.1=70; E.9.9.13.1.3.1.6.1=3", "Temperature Inlet failed [celsius=70] the device reports the state critical; the reading is 70 °C"},
 		{

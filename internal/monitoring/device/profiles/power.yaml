@@ -12,7 +12,7 @@ sensors:
   values: {charge_percent: charge, runtime_minutes: ticks / 6000}
   state:
     ok: {2: normal}
-    critical: {3: low, 4: fault}
+    critical: {3: low, 4: fault, 5: no battery is connected}
 - key: Battery replacement
   under: 1.3.6.1.4.1.318.1.1.1.2.2
   columns: {state: 4.0}
@@ -126,6 +126,27 @@ sensors:
 - key: Ambient
   columns: {value: 1.3.6.1.4.1.534.1.6.1.0}
   values: {celsius: value}
+# The profile ups reads a card that also has the UPS-MIB.
+- key: Battery
+  under: 1.3.6.1.4.1.534.1.2
+  columns: {seconds: 1.0, charge: 4.0, standard: 1.3.6.1.2.1.33.1.2.1.0}
+  when: first(standard, 0) == 0
+  values: {charge_percent: charge, runtime_minutes: seconds / 60}
+- key: Output
+  under: 1.3.6.1.4.1.534.1.4
+  columns:
+    {state: 5.0, load: 1.0, standard: 1.3.6.1.2.1.33.1.4.1.0, test: 1.3.6.1.4.1.534.1.8.2.0,
+     input: 1.3.6.1.4.1.534.1.3.4.1.2.1, charge: 1.3.6.1.4.1.534.1.2.4.0, seconds: 1.3.6.1.4.1.534.1.2.1.0}
+  when: first(standard, 0) == 0 && state != 1
+  values: {load_percent: load}
+  state:
+    of: first(only("test", state == 5 && test == 4 && !(input < 50)), state)
+    ok: {3: normal, 6: boosting, 7: reducing, 8: parallel capacity, 9: parallel redundancy, 10: high efficiency, test: battery test}
+    warning: {4: on bypass}
+    critical: {2: no output, 5: on battery}
+    on_battery: 5
+    battery_test: test
+    detail: {charge_percent: charge, runtime_minutes: seconds / 60}
 - key: Battery temperature
   columns: {value: 1.3.6.1.4.1.705.1.5.7.0}
   values: {celsius: value}
