@@ -35,6 +35,7 @@ type estate struct {
 type estateState struct {
 	down                     map[string]bool // by node, or by node and port
 	nginxDown                bool
+	backendDown              bool
 	presence                 monitoring.Presence
 	uplinkSpeed, errors, use float64
 	load, minutes, celsius   float64
@@ -122,6 +123,8 @@ func (w *estate) answer(_ context.Context, c *monitoring.Check, n *futago.Node) 
 	switch {
 	case x.down[string(n.ID)] || pageIsDown:
 		return monitoring.Result{{Outcome: monitoring.Failed, Message: "no answer"}}
+	case c.HTTP != nil && x.backendDown:
+		return monitoring.Result{monitoring.Item{Outcome: monitoring.Failed, Message: "bad gateway"}.With("status", 502)}
 	case c.HTTP != nil:
 		return monitoring.Result{monitoring.Item{}.With("latency_ms", 5).With("status", 200)}
 	case c.Ping != nil:
@@ -254,6 +257,17 @@ func TestSimWebServerAndItsSiteAreOneMessage(t *testing.T) {
 		w.set(func(x *estateState) { x.nginxDown = true })
 		w.power("web1", true)
 		w.expect(alert.OK, alert.Critical) // the site outlasts its cause
+	})
+}
+
+func TestSimErrorOfOnePageIsOneMessage(t *testing.T) {
+	runEstate(t, func(w *estate) {
+		w.set(func(x *estateState) { x.backendDown = true })
+		w.expect(alert.Critical)
+		w.Set(monitoring.Monitors, `{"name":"other","on":"shop","every":"30s","http":{"url":"http://192.0.2.3/other"}}`)
+		w.says(w.expect(alert.Critical)[0], "bad gateway")
+		w.set(func(x *estateState) { x.backendDown = false })
+		w.expect(alert.OK, alert.OK)
 	})
 }
 

@@ -93,9 +93,20 @@ func (c *config) explainersOfPage(in *instance, now time.Time) (list []alert.Exp
 		list = c.explainersOfHost(s.node, in.policy.FailurePriority(), now)
 		list = slices.DeleteFunc(list, func(x alert.Explainer) bool { return slices.Contains(in.outlived, x.Subject) })
 	}
+	return c.withCounterparts(list, in, func(*instance) bool { return true })
+}
+
+// explainersOfResponse returns those of a web check that gets a wrong response. Another page may fail for another reason.
+func (c *config) explainersOfResponse(in *instance) []alert.Explainer {
+	return c.withCounterparts(nil, in, func(other *instance) bool { return other.page() == in.page() })
+}
+
+// withCounterparts adds the server's own checks to the explainers of a site, and its sites to those of its own check.
+func (c *config) withCounterparts(list []alert.Explainer, in *instance, fits func(*instance) bool) []alert.Explainer {
+	s := c.relations().servers[in]
 	for _, other := range c.relations().webChecks[s] {
 		isOwnAndSite := (other.node == s.node) != (in.node == s.node)
-		if isOwnAndSite && len(list) < alert.MaxExplainers {
+		if isOwnAndSite && fits(other) && len(list) < alert.MaxExplainers {
 			list = append(list, alert.Explainer{Subject: other.subject(""), Priority: other.policy.FailurePriority(), OnlyIfSent: other.node != s.node})
 		}
 	}
@@ -140,6 +151,9 @@ func (e *Engine) relate(c *config, in *instance, r monitoring.Result) {
 		add("", c.explainersOfPage(in, e.env.Now()))
 	default:
 		in.outlived = c.problemsOfHost(c.hostOfSite(in))
+		if r.FailedWhole() {
+			add("", c.explainersOfResponse(in))
+		}
 	}
 	for n := 0; in.policy.Kind.ListsPorts && n < len(r); n++ {
 		if r[n].Outcome == monitoring.Down {
