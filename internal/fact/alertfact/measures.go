@@ -14,7 +14,7 @@ var measures = map[string]*fact.Kind{
 	"connections":            measure("connection-usage", "Usage of the connection limit", "接続数の上限に対する使用率"),
 	"oldest-transaction":     measure("oldest-transaction", "The age of the oldest transaction", "最も古いトランザクションの経過時間"),
 	"dump":                   measure("dump-age", "The age of a dump's transaction", "ダンプのトランザクションの経過時間"),
-	"wait":                   measure("client-wait", "The longest wait of a client", "クライアントの最長の待ち時間"),
+	"wait":                   measure("client-wait", "The duration of blocking", "ブロッキングの継続時間"),
 	"slot":                   measure("slot-wal", "The WAL that the slot holds back", "スロットが保持している WAL"),
 	"replication-lag":        measure("replication-lag", "Replication lag", "レプリケーションの遅延"),
 	"transaction-ids":        measure("transaction-ids", "Usage of transaction IDs before wraparound", "周回までのトランザクション ID の使用率"),

@@ -34,7 +34,7 @@ func TestSimLogFollowsItsNode(t *testing.T) {
 			s.Helper()
 			c := monitoring.LogClaim{Monitor: "app", Node: "X", Log: key, Epoch: epoch}
 			p, err := s.Services().Agents.ClaimLog(s.Context(), futago.Agent{ID: agent}, c)
-			got := fmt.Sprintf("epoch %d at %s", p.Epoch, p.Parts["file"])
+			got := fmt.Sprintf("epoch %d at %s", p.Epoch, string(p.Parts["file"]))
 			if err != nil || got != want {
 				s.Fatalf("%s gets %s (%v), want %s", agent, got, err, want)
 			}
