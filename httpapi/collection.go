@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access/sso"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
@@ -204,13 +205,17 @@ func declared(k resource.Kind) collection {
 		patch.many = putMany
 	}
 	info := k.Describe()
+	putOne := setter{doc: info.Doc, request: k.Type(), reply: k.Type(), write: put}
+	if info.Class == alert.ClassChannel {
+		putOne = offeringRoute(putOne)
+	}
 	return collection{
 		patch:   patch,
 		readers: rest.Reads(info.Plural),
 		writers: rest.Writes(info.Plural).As(info.Write),
 		list:    lister{doc: "Sorted by name.", item: k.Type(), read: list},
 		get:     getter{"", k.Type(), get},
-		put:     setter{doc: k.Describe().Doc, request: k.Type(), reply: k.Type(), write: put},
+		put:     putOne,
 		putMany: putMany,
 		remove: remover{doc: "Refused while another object refers to it, unless it is forced.", write: func(ctx context.Context, w write) error {
 			_, err := w.apply(ctx, k, resource.Change{Remove: w.name})

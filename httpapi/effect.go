@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/resource/loss"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
 )
@@ -99,6 +100,7 @@ func (r *effectReply) sendReport() {
 	report := r.recorder.Report
 	report.Changes = visibleChanges(callerOf(r.Context()), orEmpty(report.Changes))
 	report.Warnings = w.Header().Values(warning.Header)
+	report.Ends = loss.Endings(report.Losses)
 	report.Result = r.held.Bytes()
 	if r.status == http.StatusNoContent {
 		r.status = http.StatusOK

@@ -72,5 +72,9 @@ func (v *roleView) operates(kind string) bool {
 
 // jobRights returns what the account may do to jobs, whichever permission its request has needed.
 func (v *roleView) jobRights() jobapi.Rights {
-	return jobapi.Rights{All: v.allJobs, Operating: func() rest.Limits { return v.needing(rest.Operates("jobs").Permission).Limits }}
+	return jobapi.Rights{
+		All:        v.allJobs,
+		Operating:  func() rest.Limits { return v.needing(rest.Operates("jobs").Permission).Limits },
+		Scheduling: func() rest.Limits { return v.needing(rest.Writes("triggers").Permission).Limits },
+	}
 }

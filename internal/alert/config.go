@@ -79,8 +79,8 @@ func (r *Route) sendsEnd(a *Alert) bool {
 
 func (r *Route) steps() []Step { return append([]Step{{Channels: r.Channels}}, r.Escalate...) }
 
-// names reports whether the route or one of its escalation steps has a channel.
-func (r *Route) names(channel string) bool {
+// Names reports whether the route or one of its escalation steps has a channel.
+func (r *Route) Names(channel string) bool {
 	return slices.Contains(r.Channels, channel) || slices.ContainsFunc(r.Escalate, func(s Step) bool { return slices.Contains(s.Channels, channel) })
 }
 

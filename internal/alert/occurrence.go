@@ -37,7 +37,7 @@ func (p *policy) leads(a *Alert, o Occurrence, channel string) bool {
 	then.Problem = &o.Problem
 	return slices.ContainsFunc(p.candidatesOf(p.routing.index, a), func(i int) bool {
 		r := &p.Routes[i]
-		return r.names(channel) && !o.At.Before(r.Since) && p.routes(r, &then)
+		return r.Names(channel) && !o.At.Before(r.Since) && p.routes(r, &then)
 	})
 }
 

@@ -323,9 +323,9 @@ func (s *State) endNotice(p *policy, a *Alert, channel string, routes []*Route) 
 func (p *policy) routesTo(a *Alert, n Notified, routes []*Route, news bool) []*Route {
 	last := p.route(n.Route)
 	routes = slices.DeleteFunc(slices.Clone(routes), func(r *Route) bool {
-		return !r.names(n.Channel) || r != last && !slices.ContainsFunc(p.reached(a, r), func(s Step) bool { return slices.Contains(s.Channels, n.Channel) })
+		return !r.Names(n.Channel) || r != last && !slices.ContainsFunc(p.reached(a, r), func(s Step) bool { return slices.Contains(s.Channels, n.Channel) })
 	})
-	if !news || len(routes) > 0 || !p.operates(last.Calendar) || !last.names(n.Channel) || last.tooOld(a) ||
+	if !news || len(routes) > 0 || !p.operates(last.Calendar) || !last.Names(n.Channel) || last.tooOld(a) ||
 		(p.Traits[n.Channel].Job || last.Strict) && p.occurrence(a, n.Repeats+1, last, n.Channel).Repeats == a.Repeats {
 		return routes
 	}

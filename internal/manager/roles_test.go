@@ -52,8 +52,8 @@ func (r remote) await(path, text string) (reply string) {
 }
 
 // builtInOnly matches the routes below admin that deliberately have no permission.
-// An addition writes two kinds, and a role that sees only some groups would take a host in maintenance for empty.
-var builtInOnly = regexp.MustCompile(`^/api/v1/(backup-schedules|certificates|channel-status|destinations|destination-status|sites|directories|discoveries|displays|endpoints|fence|fence-devices|guest-status|guests|job-additions|maintenance|milestones|oidc-providers|outcomes/maintenance|pairs|references|replays|retention-policies|roles|scans|series|tzdata-releases|whoami|winrm-operations)(/|$)`)
+// A role that sees only some groups would take a host in maintenance for empty.
+var builtInOnly = regexp.MustCompile(`^/api/v1/(backup-schedules|certificates|channel-status|destinations|destination-status|sites|directories|discoveries|displays|endpoints|fence|fence-devices|guest-status|guests|maintenance|milestones|oidc-providers|outcomes/maintenance|pairs|references|replays|retention-policies|roles|scans|series|tzdata-releases|whoami|winrm-operations)(/|$)`)
 
 // TestEveryRouteForCustomRoles takes the routes from the OpenAPI document, so it covers new ones.
 func TestEveryRouteForCustomRoles(t *testing.T) {

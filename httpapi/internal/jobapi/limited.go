@@ -105,7 +105,7 @@ func (v limited) OperateWork(ctx context.Context, a service.Actor, id string, op
 	}
 	out, err := v.next.OperateWork(ctx, a, id, op)
 	if op.Verb == work.VerbWaive {
-		out.Note = "" // it has the inputs
+		out.Note, out.NoteFact = "", nil // it has the inputs
 	}
 	return out, err
 }
@@ -252,16 +252,39 @@ func (v limited) DeleteTrigger(ctx context.Context, a service.Actor, name string
 
 func (v limited) SetJobUnits(ctx context.Context, a service.Actor, list []futago.JobUnit) ([]string, error) {
 	for _, u := range list {
-		if err := v.Check(ctx, func(r access.Reach) error {
-			return cmp.Or(r.CheckStored(u.ID), u.Validate(), r.CheckUnit(u), r.CheckConditions(u))
-		}); err != nil {
-			return nil, fmt.Errorf("unit %s: %w", u.ID, err)
-		}
-		if err := v.rights.MayRedefine(ctx, u.ID, &u); err != nil {
+		if err := v.checkUnit(ctx, u); err != nil {
 			return nil, fmt.Errorf("unit %s: %w", u.ID, err)
 		}
 	}
 	return v.next.SetJobUnits(ctx, a, list)
+}
+
+// checkUnit refuses a definition that the role may not store.
+func (v limited) checkUnit(ctx context.Context, u futago.JobUnit) error {
+	err := v.Check(ctx, func(r access.Reach) error {
+		return cmp.Or(r.CheckStored(u.ID), u.Validate(), r.CheckUnit(u), r.CheckConditions(u))
+	})
+	if err != nil {
+		return err
+	}
+	return v.rights.MayRedefine(ctx, u.ID, &u)
+}
+
+// AddJob needs the rights to set the unit and its trigger one by one.
+func (v limited) AddJob(ctx context.Context, a service.Actor, add batch.Addition) (batch.Added, error) {
+	unit := add.Unit()
+	err := v.checkUnit(ctx, unit)
+	if err == nil && add.Trigger() != nil {
+		err = v.rights.MaySchedule(ctx, unit, *add.Trigger())
+	}
+	if err != nil {
+		return batch.Added{}, err
+	}
+	added, err := v.next.AddJob(ctx, a, add)
+	if !v.Reads("routes") {
+		added.Channels = nil
+	}
+	return added, err
 }
 
 func (v limited) SetTriggers(ctx context.Context, a service.Actor, list []futago.Trigger) ([]string, error) {
@@ -318,10 +341,4 @@ func (v limited) PutJobQueue(ctx context.Context, a service.Actor, q futago.JobQ
 
 func (v limited) DeleteJobQueue(ctx context.Context, a service.Actor, name string) error {
 	return v.next.DeleteJobQueue(ctx, a, name)
-}
-
-// These are closed to custom roles.
-
-func (v limited) AddJob(context.Context, service.Actor, batch.Addition) (batch.Added, error) {
-	return batch.Added{}, v.Closed("AddJob")
 }

@@ -1,6 +1,7 @@
 package jobapi
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -19,6 +20,18 @@ type Rights struct {
 	All service.Jobs
 	// Operating returns the limits that the account has when it operates jobs.
 	Operating func() rest.Limits
+	// Scheduling returns those that it has when it writes triggers.
+	Scheduling func() rest.Limits
+}
+
+// MaySchedule refuses a trigger that the account could not set once its unit is stored.
+func (r Rights) MaySchedule(ctx context.Context, u futago.JobUnit, t futago.Trigger) error {
+	limits := r.Scheduling()
+	if !limits.Role.Grants("triggers", access.Write) {
+		return limits.Role.Deny("write triggers")
+	}
+	reachesUnit := limits.Check(ctx, func(reach access.Reach) error { return reach.CheckUnit(u) })
+	return cmp.Or(reachesUnit, limits.CheckStoredTrigger(ctx, t.Name), limits.CheckTrigger(ctx, t), r.MayStart(ctx, u.ID))
 }
 
 // MayStart refuses a unit that the account could not start itself.

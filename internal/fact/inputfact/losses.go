@@ -40,6 +40,21 @@ var (
 		Japanese:       "次のエージェントの登録先のノードが削除されます: {agents}",
 		JapaneseAdvice: "新しいノード用に登録し直すか、futago agents remove で失効させてください",
 	})
+	NarrowsEnrolments = fact.Declare(fact.Kind{
+		Code: "narrows-enrolments", Params: "agents",
+		English:  "these agents keep their other nodes, and would not serve this one under another name: {agents}",
+		Japanese: "次のエージェントは他のノードを引き続き担当しますが、別の名前になったこのノードは担当しません: {agents}",
+	})
+	LeavesRuns = fact.Declare(fact.Kind{
+		Code: "leaves-runs", Params: "runs",
+		English:  "this removes the nodes of these runs, which have not ended: {runs}",
+		Japanese: "まだ終了していない次の実行のノードが削除されます: {runs}",
+	})
+	EndsTargets = fact.Declare(fact.Kind{
+		Code: "ends-targets", Params: "units",
+		English:  "this takes nodes out of the scopes on which these job units run: {units}",
+		Japanese: "次のジョブユニットの実行先のスコープからノードが外れます: {units}",
+	})
 	EndsPastDays = fact.Declare(fact.Kind{
 		Code: "ends-past-days", Params: "services",
 		English:  "this replaces the past availability that status pages show for {services}",

@@ -42,6 +42,14 @@ var (
 	OpenWithFormerUnit = advise("open-with-former-unit", "session unit", "session {session} is still open, and uses unit {unit} as it was before its last change",
 		"wait for its end or use futago session stop {session}, and retry then",
 		"セッション {session} はまだ終了しておらず、変更前のユニット {unit} を使用しています", "終了を待つか futago session stop {session} で停止してから、再試行してください")
+	NeedsValue = advise("needs-value", "job variable source work", "job {job} needs variable {variable}, which job {source} has not found",
+		"repeat this command with --set {variable}=VALUE; or undo what must not happen twice and run {source} again with futago job retry {work} --from {source}",
+		"ジョブ {job} には変数 {variable} が必要ですが、ジョブ {source} はその値を取得していません",
+		"--set {variable}=VALUE を付けてこのコマンドをもう一度実行するか、重複してはならない処理を元に戻してから futago job retry {work} --from {source} で {source} を再実行してください")
+	NeedsValueLater = advise("needs-value-later", "job variable source session", "job {job} needs variable {variable}, which job {source} has not found",
+		"let the session end, or run futago session stop {session}; then repeat this command with --set {variable}=VALUE",
+		"ジョブ {job} には変数 {variable} が必要ですが、ジョブ {source} はその値を取得していません",
+		"セッションの終了を待つか futago session stop {session} で停止してから、--set {variable}=VALUE を付けてこのコマンドをもう一度実行してください")
 	WhichApproval = advise("which-approval", "session jobs", "several jobs of session {session} wait for approval: {jobs}", "name one",
 		"セッション {session} では複数のジョブが承認を待っています: {jobs}", "いずれかを指定してください")
 )

@@ -31,7 +31,7 @@ type Addition struct {
 type Added struct {
 	Next     time.Time `json:"next,omitzero" doc:"The next start, if it has an enabled trigger."`
 	Disabled bool      `json:"disabled,omitempty" doc:"Its trigger existed, and stays disabled."`
-	Channels []string  `json:"channels" doc:"The channels that would be notified of a failure."`
+	Channels []string  `json:"channels" doc:"The channels that would be notified of a failure. It is null for a role that may not read routes."`
 	Doubts   []string  `json:"doubts" doc:"Warnings, as for a unit."`
 }
 

@@ -67,4 +67,6 @@ type StartedDay struct {
 	Continues  string `json:"continues,omitempty" doc:"The work of which the session runs only what is owed."`
 	Repeats    bool   `json:"repeats,omitempty" doc:"The session runs jobs that are done for this day."`
 	Unfinished string `json:"unfinished,omitempty" doc:"Without a day: the latest unfinished work with the same inputs."`
+
+	Steps []futago.JobStep `json:"steps,omitempty" doc:"In a dry run of one day, or without a day: what the session would do if every run succeeded at once."`
 }

@@ -103,9 +103,17 @@ type WorkOutcome struct { //nolint:revive // the name of its schema
 	// Session is the one that continues. A dry run leaves it out if that is a new one.
 	Session string `json:"session,omitempty"`
 	Plan
-	Note string `json:"note,omitempty"`
+	Repeated []futago.JobID `json:"repeated,omitempty" doc:"Those of the jobs to run that are already done."`
+	Note     string         `json:"note,omitempty"`
+	NoteFact *futago.Fact   `json:"note_fact,omitzero"`
 	// FileNode is the node whose agent should check the file before the jobs start.
 	FileNode futago.FacilityID `json:"-"`
+}
+
+// Say adds to the note.
+func (o *WorkOutcome) Say(said ...*futago.Fact) {
+	o.NoteFact = fact.All(append([]*futago.Fact{o.NoteFact}, said...)...)
+	o.Note = fact.Text(o.NoteFact)
 }
 
 // maxNamed is how many jobs or nodes a sentence names.
@@ -144,6 +152,11 @@ func (w UnfinishedWork) InputText() string {
 // JobsLeft returns the jobs that are owed or unknown, or have ended with a warning, without nets.
 func (w UnfinishedWork) JobsLeft() []futago.JobID {
 	return (&Record{Jobs: w.Jobs}).jobsWhere(JobRecord.left)
+}
+
+// Finished returns the jobs that are done, without nets.
+func (w UnfinishedWork) Finished() []futago.JobID {
+	return (&Record{Jobs: w.Jobs}).jobsWhere(func(j JobRecord) bool { return j.State == Done })
 }
 
 // Troubles is [Record.Troubles].

@@ -26,6 +26,7 @@ import (
 var permissionOf = map[effect.LossKind]string{
 	effect.LostAlert: "alerts", effect.LostSilence: "silences", effect.LostAgent: "agents",
 	effect.LostPause: "monitors", effect.LostHistory: "monitors", effect.LostURL: "monitors",
+	effect.LostEnrolment: "agents", effect.LostRun: "runs", effect.LostTarget: "jobs",
 }
 
 // maxSampledNodes is on how many nodes the history of a removed monitor is looked for.
@@ -83,7 +84,7 @@ func (e Editor) lossesOf(ctx context.Context, p plan) ([]effect.Loss, error) {
 		func(ctx context.Context) error { return x.compareMonitors(ctx, nodes) },
 		func(ctx context.Context) error { return x.findReplacedPages(ctx, nodes.Nodes) },
 		x.findPauses, x.compareRules, x.findAlerts, x.findHistoryOfNodes, x.findAgents, x.compareDisplays, x.findIncidents,
-		x.findWork, x.findPlannedRuns, x.findBacklogs,
+		x.findWork, x.findPlannedRuns, x.findBacklogs, x.findRuns, x.findTargets,
 	} {
 		if err := find(ctx); err != nil {
 			return nil, err
@@ -345,9 +346,13 @@ func (x *aftermath) findAgents(ctx context.Context) error {
 	}
 	agents, err := x.Replica.Store.Agents(ctx)
 	for _, a := range agents {
+		kind := effect.LostAgent
+		if slices.ContainsFunc(a.Facilities, func(id futago.FacilityID) bool { return len(x.after.Nodes(id)) > 0 }) {
+			kind = effect.LostEnrolment
+		}
 		for _, id := range a.Facilities {
 			if x.removedNodes[id] {
-				x.add(effect.LostAgent, objectOf(kinds.Nodes, string(id)), a.Name)
+				x.add(kind, objectOf(kinds.Nodes, string(id)), a.Name)
 			}
 		}
 	}

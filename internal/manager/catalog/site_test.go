@@ -57,7 +57,7 @@ var objects = map[string]string{
 // laterObjects are further objects, with fields of cluster version 3, or of later kinds.
 var laterObjects = map[string]string{
 	"credentials":    `[{"name":"x-campus","snmp":{"community":"c"}}]`,
-	"dashboards":     `[{"name":"x-board","panels":[{"metric":"cpu_used_percent","on":"x-web2"}]}]`,
+	"dashboards":     `[{"name":"x-board","panels":[{"metric":"cpu_used_percent","on":"x-web2"},{"metric":"up","on":"x-web2","also":["x-web1"]}]}]`,
 	"discoveries":    `[{"name":"x-sweep","every":"24h","ranges":["192.0.2.1@x-host"],"via":"x-host","scope":"x-web2","calendar":"x-office","credentials":["x-campus"],"disabled":true}]`,
 	"monitors":       `[{"name":"x-remote","on":"x-web2","via":"x-host","disabled":true,"ping":{}}]`,
 	"oidc-providers": `[{"name":"x-sso","issuer":"https://login.example.com","client_id":"a","groups":[{"name":"ops","role":"x-wide"}],"emergency_users":["x-user"]}]`,

@@ -74,14 +74,14 @@ func (x *aftermath) findWork(ctx context.Context) error {
 // addSaid adds a loss that is a sentence, unless that is nil.
 func (x *aftermath) addSaid(kind effect.LossKind, of effect.Object, said *futago.Fact) {
 	if said != nil {
-		x.add(kind, of, fact.Text(said))
+		x.losses = append(x.losses, effect.Loss{Kind: kind, Of: of, What: fact.Text(said), Fact: said})
 	}
 }
 
 // addGivenUp adds owed work that is given up, unless the sentence about it is nil.
 func (x *aftermath) addGivenUp(of effect.Object, said *futago.Fact) {
 	if said != nil {
-		x.losses = append(x.losses, effect.Loss{Kind: effect.LostWork, Of: of, What: fact.Text(said), NeedsForce: true})
+		x.losses = append(x.losses, effect.Loss{Kind: effect.LostWork, Of: of, What: fact.Text(said), Fact: said, NeedsForce: true})
 	}
 }
 

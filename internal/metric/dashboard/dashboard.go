@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
@@ -35,6 +36,10 @@ type Panel struct {
 	Lowest bool              `json:"lowest,omitempty" doc:"Show the lowest values instead of the highest."`
 	Query  string            `json:"query,omitempty" doc:"PromQL, instead of a metric."`
 	View   string            `json:"view,omitempty" enum:"graph,table" doc:"Default graph."`
+
+	Also  []futago.FacilityID `json:"also,omitzero" since:"9" doc:"Further nodes and scopes besides on, up to 100."`
+	Range futago.Duration     `json:"range,omitzero" since:"9" doc:"The period that it shows until the reader chooses another. Default 6h."`
+	Until time.Time           `json:"until,omitzero" since:"9" doc:"The end of that period. Default: now."`
 }
 
 // Validate names the first invalid field.
@@ -48,6 +53,12 @@ func (p *Panel) Validate() error {
 		return fmt.Errorf("top: must be between 1 and %d", MaxTop)
 	case p.View != "" && p.View != "graph" && p.View != "table":
 		return fmt.Errorf("view: %q is not graph or table", p.View)
+	case p.Range < 0:
+		return errors.New("range: must not be negative")
+	case len(p.Also) > MaxTop:
+		return fmt.Errorf("also: has more than %d entries", MaxTop)
+	case len(p.Also) > 0 && p.On == "":
+		return errors.New("on: is required with also")
 	case p.Query == "":
 		return nil
 	case p.On != "":
@@ -57,6 +68,21 @@ func (p *Panel) Validate() error {
 		return fmt.Errorf("query: %w", err)
 	}
 	return nil
+}
+
+func (p *Panel) places() []futago.FacilityID { return append([]futago.FacilityID{p.On}, p.Also...) }
+
+// drop takes a node or scope off the panels, and removes those that show nothing else.
+func (d *Dashboard) drop(place futago.FacilityID) {
+	var kept []Panel
+	for _, p := range d.Panels {
+		left := slices.DeleteFunc(p.places(), func(other futago.FacilityID) bool { return other == place })
+		if len(left) > 0 {
+			p.On, p.Also = left[0], append([]futago.FacilityID(nil), left[1:]...)
+			kept = append(kept, p)
+		}
+	}
+	d.Panels = kept
 }
 
 // Dashboards declares the kind.
@@ -77,10 +103,12 @@ var Dashboards = resource.Declare(resource.Declaration[Dashboard]{
 	},
 	References: func(d *Dashboard) (refs []resource.Ref) {
 		for _, p := range d.Panels {
-			refs = append(refs, resource.Ref{Field: "panels", Class: resource.ClassFacility, Name: string(p.On), Detach: func() resource.Effect {
-				d.Panels = slices.DeleteFunc(d.Panels, func(other Panel) bool { return other.On == p.On })
-				return resource.Dropped
-			}})
+			for _, place := range p.places() {
+				refs = append(refs, resource.Ref{Field: "panels", Class: resource.ClassFacility, Name: string(place), Detach: func() resource.Effect {
+					d.drop(place)
+					return resource.Dropped
+				}})
+			}
 		}
 		return refs
 	},

@@ -44,6 +44,7 @@ type Report struct {
 	Changes  []Change        `json:"changes" doc:"The objects that differ. It is empty for a repeated Idempotency-Key."`
 	Warnings []string        `json:"warnings,omitempty" doc:"The same as the Futago-Warning headers."`
 	Losses   []Loss          `json:"losses,omitempty" doc:"What the write ends besides, up to 10,000. The warnings have a line for each kind."`
+	Ends     []Ending        `json:"ends,omitempty" doc:"Those lines, with their facts."`
 	Result   json.RawMessage `json:"result,omitempty" doc:"The operation's own body, if it has one."`
 }
 

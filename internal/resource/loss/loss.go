@@ -3,6 +3,7 @@ package loss
 
 import (
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 
@@ -20,6 +21,8 @@ var lines = []struct {
 }{
 	{effect.LostWork, nil},
 	{effect.LostDays, nil},
+	{effect.LostRun, inputfact.LeavesRuns},
+	{effect.LostTarget, inputfact.EndsTargets},
 	{effect.LostBacklog, inputfact.EndsBacklogs},
 	{effect.LostAlert, inputfact.EndsAlerts},
 	{effect.LostIncident, nil},
@@ -27,27 +30,38 @@ var lines = []struct {
 	{effect.LostPause, inputfact.EndsPauses},
 	{effect.LostURL, inputfact.EndsURLs},
 	{effect.LostAgent, inputfact.EndsEnrolments},
+	{effect.LostEnrolment, inputfact.NarrowsEnrolments},
 	{effect.LostStatusPage, inputfact.EndsPastDays},
 	{effect.LostHistory, inputfact.EndsHistory},
 }
 
-// Warnings returns one line for each kind of loss, whatever their order and however often one is listed.
-func Warnings(list []effect.Loss) (warnings []string) {
+// Endings returns one line for each kind of loss, whatever their order and however often one is listed.
+func Endings(list []effect.Loss) (endings []effect.Ending) {
 	for _, line := range lines {
-		var names []string
+		facts := map[string]*futago.Fact{}
 		for _, l := range list {
 			if l.Kind == line.kind {
-				names = append(names, l.What)
+				facts[l.What] = l.Fact
 			}
 		}
-		slices.Sort(names)
-		names = slices.Compact(names)
+		names := slices.Sorted(maps.Keys(facts))
 		switch {
 		case line.fact == nil:
-			warnings = append(warnings, names...)
+			for _, sentence := range names {
+				endings = append(endings, effect.Ending{Kind: line.kind, Text: sentence, Fact: facts[sentence]})
+			}
 		case len(names) > 0:
-			warnings = append(warnings, fact.Text(line.fact.New(human.Few(names))))
+			said := line.fact.New(human.Few(names))
+			endings = append(endings, effect.Ending{Kind: line.kind, Text: fact.Text(said), Fact: said})
 		}
+	}
+	return endings
+}
+
+// Warnings returns the texts of [Endings].
+func Warnings(list []effect.Loss) (warnings []string) {
+	for _, ending := range Endings(list) {
+		warnings = append(warnings, ending.Text)
 	}
 	return warnings
 }

@@ -30,7 +30,8 @@ func init() {
 func idleChannel(ctx context.Context, c resource.Catalog, channel *notify.Channel) string {
 	routes, err := c.Reader.Scan(ctx, alert.Routes.Class, record.Range{Limit: 1})
 	expectsRoute := slices.ContainsFunc(resource.RequestOf(ctx).Assumed, func(t resource.Target) bool { return t.Class == alert.Routes.Class })
-	if err != nil || len(routes) > 0 || expectsRoute || channel.Heartbeat != nil {
+	getsRoute := slices.ContainsFunc(resource.RequestOf(ctx).Along, func(o resource.Objects) bool { return o.Kind == alert.Routes })
+	if err != nil || len(routes) > 0 || expectsRoute || getsRoute || channel.Heartbeat != nil {
 		return ""
 	}
 	return "no alert reaches it until a route names it (futago route set)"

@@ -37,7 +37,7 @@ func (s Service) AddJob(ctx context.Context, actor service.Actor, add batch.Addi
 	}
 	units := []futago.JobUnit{unit}
 	doubts, err := s.setUnits(ctx, actor, units, func(ctx context.Context) error {
-		if err := s.refuseOtherUnit(ctx, unit); err != nil {
+		if err := cmp.Or(s.refuseOtherUnit(ctx, unit), s.refuseUnknownPlace(ctx, add.On)); err != nil {
 			return err
 		}
 		return s.addTrigger(ctx, &add, &added)
@@ -94,6 +94,21 @@ func (s Service) refuseOtherUnit(ctx context.Context, u futago.JobUnit) error {
 	return err
 }
 
+// refuseUnknownPlace fails if an addition's command has nowhere to run.
+func (s Service) refuseUnknownPlace(ctx context.Context, on string) error {
+	nodes, err := s.Repository(ctx)
+	id := futago.FacilityID(on)
+	if err != nil || !id.Valid() { // the unit's own check judges any other text
+		return err
+	}
+	_, isNode := nodes.Node(id)
+	_, isScope := nodes.Scope(id)
+	if !isNode && !isScope {
+		return futago.Errorf(futago.CodeInvalid, "on: there is no node or scope %q", on)
+	}
+	return nil
+}
+
 // addTrigger has the addition's trigger set along with its unit, unless it exists, and notes its next start.
 func (s Service) addTrigger(ctx context.Context, add *batch.Addition, added *batch.Added) error {
 	request := resource.RequestOf(ctx)
@@ -119,6 +134,9 @@ func (s Service) addTrigger(ctx context.Context, add *batch.Addition, added *bat
 		doc, err := json.Marshal(t)
 		request.Along = []resource.Objects{{Kind: kinds.Triggers, Set: []json.RawMessage{doc}}}
 		added.Next, _ = x.Outlook(futago.TriggerState{}, s.Env.Now())
+		if added.Next.IsZero() {
+			return futago.Errorf(futago.CodeInvalid, "cron: it is not due within ten years")
+		}
 		return err
 	}
 	added.Disabled, stored.Disabled, stored.Paused, stored.Revision = stored.Disabled, false, false, 0

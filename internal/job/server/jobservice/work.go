@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/server/filecheck"
 	"github.com/futago/futago/internal/job/server/ledger"
@@ -133,7 +132,7 @@ func (s Service) OperateWork(ctx context.Context, a service.Actor, id string, op
 		agents, _ := s.AgentList(ctx) // without a leader, the repair fails by itself
 		old := filecheck.FindOld(agents).Warning(out.FileNode)
 		if old != nil {
-			out.Note += "; " + fact.Text(old)
+			out.Say(old)
 		}
 	}
 	if err != nil || op.DryRun {

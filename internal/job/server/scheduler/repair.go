@@ -40,8 +40,10 @@ func (s *Scheduler) Repair(ctx context.Context, r Request, target string, op wor
 	if err := x.load(ctx, target); err != nil {
 		return work.WorkOutcome{}, nil, err
 	}
+	finished := x.e.Listed(false).Finished() // the decision forgets the results that it repeats
 	plan, proposal, err := x.decide(ctx)
 	out := work.WorkOutcome{Work: x.e.ID, Unit: x.e.Unit, Plan: plan.Plan}
+	out.Repeated = slices.DeleteFunc(finished, func(id futago.JobID) bool { return !slices.Contains(plan.Runs, id) })
 	var ofFile *futago.Fact
 	if err == nil && len(plan.Runs) > 0 {
 		ofFile, err = x.checkFile(ctx, plan)
@@ -60,7 +62,7 @@ func (s *Scheduler) Repair(ctx context.Context, r Request, target string, op wor
 		out.Session = start.Session.ID
 	}
 	said, err := x.describe(ctx, plan, starts)
-	out.Note = fact.Text(fact.All(said, ofFile))
+	out.Say(said, ofFile)
 	return out, proposal, err
 }
 

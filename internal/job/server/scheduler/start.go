@@ -57,6 +57,9 @@ func (s *Scheduler) StartByHand(ctx context.Context, r Request, req batch.Busine
 			next := sha256.Sum256(r.ID[:])
 			r.ID = command.ID(next[:])
 		}
+		if js != nil && req.DryRun && len(starts) == 1 {
+			day.Steps, _ = Plan(ctx, r.Replica, *js) // a session that has no plan can still start
+		}
 		out.Days = append(out.Days, day)
 	}
 	return out, proposals, nil

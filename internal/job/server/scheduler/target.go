@@ -77,9 +77,9 @@ func (s *Scheduler) Waive(ctx context.Context, r Request, target, comment string
 	}
 	said := fact.All(workfact.Failed.New(e.Unit), e.Subject(), e.Listed(false).Left(), workfact.Waived.New(r.User, comment))
 	b.Events = append(b.Events, record.Event{Topic: "work", Severity: futago.SeverityNotice, Message: fact.Text(said)})
-	out.Note = fact.Text(fact.All(e.Subject(), e.Listed(false).Left()))
+	out.Say(e.Subject(), e.Listed(false).Left())
 	if e.Parent != "" {
-		out.Note += "; " + fact.Text(workfact.WaivedPart.New(e.Parent))
+		out.Say(workfact.WaivedPart.New(e.Parent))
 	}
 	at := s.env.Now().UTC()
 	last := e.Last().At

@@ -37,11 +37,10 @@ func (x *repair) refuseMissingValue(js *futago.JobSession, plan work.Plan, resul
 }
 
 func (x *repair) missingValue(job futago.JobID, v futago.JobVariable) error {
-	err := futago.Errorf(futago.CodeConflict, "job %s needs variable %s, which job %s has not found", job, v.Name, v.Job)
 	if x.open { // it keeps the unit that it began with
-		return err.WithAction("let the session end, or run futago session stop %s; then repeat this command with --set %s=VALUE", x.e.Latest, v.Name)
+		return workfact.NeedsValueLater.Error(futago.CodeConflict, job, v.Name, v.Job, x.e.Latest)
 	}
-	return err.WithAction("repeat this command with --set %s=VALUE; or undo what must not happen twice and run %s again with futago job retry %s --from %s", v.Name, v.Job, x.e.ID, v.Job)
+	return workfact.NeedsValue.Error(futago.CodeConflict, job, v.Name, v.Job, x.e.ID)
 }
 
 // correctInputs gives the work the operator's values for its inputs, and returns their names. The new session checks them.
