@@ -162,7 +162,7 @@ func TestConsole_Operate(t *testing.T) {
 	s := newServer(t)
 	play(s.fake, "why")
 	page := s.do(t, request{path: "/sessions/n1/jobs/dump", token: s.tokens[futago.RoleOperator]})
-	wantContains(t, string(page.body), `<button name="verb" value="start" class="danger">Retry: dump</button>`, `<button name="verb" value="hold">`, `name="value-end"`)
+	wantContains(t, string(page.body), `<button name="verb" value="start" class="danger">Run again: dump</button>`, `<button name="verb" value="hold">`, `name="value-end"`)
 	if strings.Contains(string(page.body), `value="approve"`) {
 		t.Error("a job that asks nothing can be approved")
 	}

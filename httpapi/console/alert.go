@@ -15,10 +15,12 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/eventrule/packs"
+	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/event/community"
 	"github.com/futago/futago/internal/event/trapview"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/timeline"
 )
@@ -39,6 +41,10 @@ type alertBody struct {
 	Bars []availabilityBar
 	// Timeline has its history and the hour around its start, with the important rows first.
 	Timeline *timelineList
+	// TakesComments says that it is open, or has ended only lately.
+	TakesComments bool
+	// NoChannel says that nobody was notified, and that the site has no channel.
+	NoChannel bool
 }
 
 // RunbookIsLink reports whether the runbook is only a web address.
@@ -94,6 +100,11 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		}
 	}
 	c.findOrigin(r.Context(), b)
+	b.TakesComments = a.Open() || c.o.Now().Sub(a.ChangedAt) < alert.CommentPeriod
+	if b.Row.Unrouted && c.reads("channels") {
+		channels, err := c.o.Services.Objects.ListObjects(r.Context(), notify.Channels, record.Range{Limit: 1})
+		b.NoChannel = err == nil && len(channels) == 0
+	}
 	if a.Open() && a.Source == alert.FromSystem && b.NextStep() == nil {
 		b.Advice = alert.BuiltInAdvice(a.Name, a.Fact)
 	}

@@ -46,6 +46,7 @@ func alertColumns(now time.Time) []column[*alertRow] {
 		{Key: "handling", Translated: true, Text: func(a *alertRow) string { return a.Handling }, NotExported: true},
 		{Key: "owner", Text: func(a *alertRow) string { return a.Ack.Owner }},
 		{Key: "comment", Text: func(a *alertRow) string { return a.Comment }},
+		{Key: "comment_by", Text: func(a *alertRow) string { return a.CommentBy }, NotExported: true},
 		{Key: "node_name", Text: func(a *alertRow) string { return a.NodeName }, NotExported: true},
 	}
 }
@@ -228,27 +229,28 @@ func (c *console) operateAlerts(w http.ResponseWriter, r *http.Request, _ Caller
 			return err
 		}
 	}
-	done := 0
+	done, changed := 0, 0
 	for op.IDs = range slices.Chunk(ids, alert.MaxSignals) {
 		if f.Get("all") != "" || done > 0 { // the form's content identifies the change, and is audited
 			f.Set("alert", fmt.Sprintf("%d of %d in %s, up to alert %d", done+len(op.IDs), len(ids), from, op.IDs[len(op.IDs)-1]))
 		}
-		if err := c.applyToAlerts(r, op); err != nil && done > 0 {
-			return futago.Errorf(futago.CodeOf(err), "only %d of %d alerts were updated: %s", done, len(ids), asError(err).Message)
+		n, err := c.applyToAlerts(r, op)
+		if err != nil && done > 0 {
+			return futago.Errorf(futago.CodeOf(err), "only %d of %d alerts were updated: %s", changed, len(ids), asError(err).Message)
 		} else if err != nil {
 			return err
 		}
-		done += len(op.IDs)
+		done, changed = done+len(op.IDs), changed+n
 	}
-	from.Fragment = fmt.Sprint("updated-", done)
+	from.Fragment = fmt.Sprint("updated-", changed)
 	http.Redirect(w, r, from.String(), http.StatusSeeOther)
 	return nil
 }
 
-func (c *console) applyToAlerts(r *http.Request, op alert.Operation) error {
+func (c *console) applyToAlerts(r *http.Request, op alert.Operation) (changed int, _ error) {
 	by, err := c.actor(r)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), changeLimit)
 	defer cancel()

@@ -23,7 +23,7 @@ var staticFiles embed.FS
 func bundled(name string) []string {
 	switch name {
 	case "console.js":
-		return []string{name, "idiomorph.js", "live.js", "table.js", "picker.js", "menu.js", "situation.js", "terms.js", "unsaved.js", "terminal.js"}
+		return []string{name, "changes.js", "idiomorph.js", "live.js", "table.js", "picker.js", "menu.js", "situation.js", "terms.js", "unsaved.js", "terminal.js"}
 	case "console.css":
 		return []string{name, "icons.css", "parts-*.css"}
 	}

@@ -35,6 +35,11 @@ func (c *console) clusterPage(w http.ResponseWriter, r *http.Request, who Caller
 	b.Fingerprint = c.fingerprint()
 	var err error
 	wants := func(name string) bool { return r.Header.Get(partHeader) == "" || r.Header.Get(partHeader) == name }
+	if r.Header.Get(partHeader) == "" { // it may follow a change that the other manager has handled
+		c.catchesUp(r.Context())
+		c.status.expire()
+		c.forecast.expire()
+	}
 	if wants("controls") {
 		b.Status = c.statusOf(r)
 	}

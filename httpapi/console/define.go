@@ -73,6 +73,13 @@ func (f formatter) notesOf(j *futago.Job) (notes []string) {
 	}
 	note(j.Nodes == futago.JobOnFailover, "on one node after another until it succeeds")
 	note(j.Nodes == futago.JobOnAny, "on one of the nodes")
+	note(j.Timeout != 0, "times out after %s", length(j.Timeout))
+	note(j.AtOnce > 0, "on %d nodes at once", j.AtOnce)
+	if run := j.Run; run != nil {
+		note(run.User != "", "as user %s", run.User)
+		note(run.Directory != "", "in directory %s", run.Directory)
+		note(run.Shell != "", "with the shell %s", run.Shell)
+	}
 	note(j.Hold, "waits to be released")
 	note(j.Skip, "is skipped")
 	note(j.Calendar != "", "when calendar %s operates", j.Calendar)

@@ -171,10 +171,12 @@ var (
 	ciscoHeader = lazy.MustCompile(`^[^%]*: ?(%[A-Z\d_]+(-[A-Z\d_]+)*-\d-[A-Z\d_]+)`)
 	clockTime   = lazy.MustCompile(`\d:\d\d`)
 	dateWord    = lazy.MustCompile(`\b(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|Mon|Tue|Wed|Thu|Fri|Sat|Sun)\b`)
-	numberWord  = lazy.MustCompile(`\d+`)
+	// variablePart is a number that says how something ended, a UUID, a hexadecimal ID, or any other number.
+	variablePart = lazy.MustCompile(`(?i)(\b(?:code|status|errno|error|exit|exited with|signal|rc|returned|HTTP)[ =:#]+-?\d+\b)|` +
+		`\b([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})\b|\b(0x[\da-f]+|[\da-f]{7,})\b|\d+`)
 )
 
-// patternOf returns a pattern that matches a line whatever its numbers and its date are.
+// patternOf returns a pattern that matches a line whatever its IDs, numbers and date are. A status or exit code stays.
 func patternOf(line string) eventrule.Pattern {
 	line = ciscoHeader().ReplaceAllString(line, "$1")
 	pattern := regexp.QuoteMeta(line)
@@ -182,5 +184,22 @@ func patternOf(line string) eventrule.Pattern {
 		pattern = dateWord().ReplaceAllLiteralString(pattern, `\w+`)
 		pattern = strings.NewReplacer(`\w+  `, `\w+ +`, `\w+ `, `\w+ +`).Replace(pattern) // a day of one digit is padded
 	}
-	return eventrule.Pattern(numberWord().ReplaceAllLiteralString(pattern, `\d+`))
+	return eventrule.Pattern(variablePart().ReplaceAllStringFunc(pattern, generalised))
+}
+
+// generalised returns the pattern for one match of variablePart.
+func generalised(part string) string {
+	groups := variablePart().FindStringSubmatch(part)
+	outcome, uuid, id := groups[1], groups[2], groups[3]
+	switch {
+	case outcome != "":
+		return outcome + `\b`
+	case uuid != "":
+		return `[\da-fA-F-]{36}`
+	case id == "":
+		return `\d+`
+	case strings.ContainsAny(id, "0123456789"):
+		return `[\da-fA-Fx]+`
+	}
+	return id // a word such as "defaced"
 }

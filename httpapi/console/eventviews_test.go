@@ -15,3 +15,22 @@ func TestPatternOfAnEventMatchesOnOtherDays(t *testing.T) {
 		}
 	}
 }
+
+func TestPatternOfAnEventKeepsItsOutcomeButNoID(t *testing.T) {
+	for _, c := range []struct{ line, matched, unmatched string }{
+		{
+			"payment failed for order 3fa85f64-5717-4562-b3fc-2c963f66afa6",
+			"payment failed for order b1946ac9-2c3e-4d1f-a7e0-deadbeefcafe",
+			"payment made for order 3fa85f64-5717-4562-b3fc-2c963f66afa6",
+		},
+		{"backup 7 finished with exit code 1", "backup 8 finished with exit code 1", "backup 7 finished with exit code 0"},
+		{"backup finished with exit code 1", "backup finished with exit code 1.", "backup finished with exit code 10"},
+		{"upstream returned status 500", "upstream returned status 500 twice", "upstream returned status 200"},
+		{"page defaced in 3f9453d2", "page defaced in cafe1234", "page changed in 3f9453d2"},
+	} {
+		re := regexp.MustCompile(string(patternOf(c.line)))
+		if !re.MatchString(c.line) || !re.MatchString(c.matched) || re.MatchString(c.unmatched) {
+			t.Errorf("%q has the pattern %s", c.line, re)
+		}
+	}
+}

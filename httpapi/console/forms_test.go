@@ -31,7 +31,7 @@ func TestEveryFormIsListedAndTranslated(t *testing.T) {
 
 func TestFormScriptsAreTranslated(t *testing.T) {
 	var texts []string
-	scripts := concatenate(staticFiles, "static", "form*.js", "config.js", "add*.js", "callurl.js", "menu.js", "situation.js", "terms.js", "unsaved.js", "monitoring.js", "jobs.js", "enrolment.js", "profile.js", "tokens.js", "noderemoval.js", "uses.js")
+	scripts := concatenate(staticFiles, "static", "form*.js", "config.js", "add*.js", "callurl.js", "menu.js", "situation.js", "terms.js", "unsaved.js", "monitoring.js", "jobs.js", "enrolment.js", "profile.js", "tokens.js", "noderemoval.js", "uses.js", "changes.js", "calendar.js", "work.js")
 	for _, match := range regexp.MustCompile(`\b(?:(?:t|refuse|hint)\(|fieldError\(\s*\S+\s)\s*"([^"]+)"`).FindAllSubmatch(scripts, -1) {
 		texts = append(texts, string(match[1]))
 	}

@@ -20,7 +20,7 @@ import (
 type groupRow struct {
 	futago.GroupStatus
 	reader futago.Role
-	// alone says that the second manager has not joined.
+	// alone says that a manager has not joined, or does not answer.
 	alone bool
 }
 
@@ -80,10 +80,11 @@ func (g *groupRow) Choices() (list []groupChoice) {
 		add(futago.GroupVerbStart, "", "Start", "It starts on the first host that can run it.", false)
 	}
 	for _, h := range g.HostList() {
+		isHeard := slices.ContainsFunc(g.On, func(on futago.GroupOnHostStatus) bool { return on.Host == h })
 		switch {
 		case !s.Wanted:
 			add(futago.GroupVerbStart, h, "Start on "+string(h), "It starts there, even if it has failed there before.", false)
-		case h != s.Host:
+		case h != s.Host && isHeard:
 			add(futago.GroupVerbMove, h, "Move to "+string(h), "It stops on its current host, and then starts there.", s.Host != "")
 		}
 	}
@@ -118,7 +119,7 @@ func (c *console) groupsPage(w http.ResponseWriter, r *http.Request, who Caller)
 	}
 	b := groupsBody{Barred: slices.DeleteFunc(hosts, func(h futago.GroupHostState) bool { return !h.Barred })}
 	status, _ := c.status.get(r.Context()) // without it, the move is offered and may be refused
-	alone := slices.ContainsFunc(status.Members, func(m futago.MemberStatus) bool { return m.Member.Peer() != "" && m.Address == "" })
+	alone := slices.ContainsFunc(status.Members, func(m futago.MemberStatus) bool { return m.Member.Peer() != "" && (m.Address == "" || !m.Reachable) })
 	for _, g := range list {
 		b.Groups = append(b.Groups, groupRow{g, who.Role, alone})
 	}

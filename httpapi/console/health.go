@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/site/situation"
 )
 
@@ -83,7 +84,7 @@ type alertRow struct {
 	Ack      alert.Ack
 	Silenced bool
 	// Comment is the latest thing that a person wrote about it, or else the reason of its silence.
-	Comment string
+	Comment, CommentBy string
 	// Registered says that its node has a page.
 	Registered bool
 	// NodeName is the name that was given to its node, if any.
@@ -123,14 +124,22 @@ func alertRowOf(a *alert.Alert, registered bool) *alertRow {
 	row.Handling, row.Unrouted = handlingOf(a)
 	row.measures = a.Open() && a.Source == alert.FromMonitor && len(a.Exceeded) > 0 && a.Concern != alert.Failure && !a.NoData
 	if a.Ack != nil {
-		row.Ack, row.Comment = *a.Ack, a.Ack.Comment
+		row.Ack, row.Comment, row.CommentBy = *a.Ack, a.Ack.Comment, a.Ack.Author()
 	}
 	if a.Note != nil {
-		row.Comment = a.Note.Text
+		row.Comment, row.CommentBy = a.Note.Text, a.Note.By
 	}
 	if row.Session != "" {
 		row.Output = "/sessions/" + url.PathEscape(row.Session)
 	}
+	return row
+}
+
+// namedAlertRow returns the row of an alert with its node's name.
+func namedAlertRow(a *alert.Alert, nodes *node.Index) *alertRow {
+	n, registered := nodes.Node(futago.FacilityID(a.Node))
+	row := alertRowOf(a, registered)
+	row.NodeName = n.Name
 	return row
 }
 
@@ -157,7 +166,7 @@ func (c *console) readAlerts(ctx context.Context, q alert.Query) (list alertList
 	if err != nil {
 		return list, err
 	}
-	reasons := sync.OnceValue(func() map[string]string { return c.silenceReasons(ctx) })
+	reasons := sync.OnceValue(func() map[string]alert.Note { return c.silenceReasons(ctx) })
 	for page, err := range alert.Lister(reader.Alerts).Pages(ctx, q) {
 		if err != nil {
 			return list, err
@@ -167,11 +176,10 @@ func (c *console) readAlerts(ctx context.Context, q alert.Query) (list alertList
 		}
 		for i := range page.Alerts {
 			a := &page.Alerts[i]
-			node, registered := x.Node(futago.FacilityID(a.Node))
-			row := alertRowOf(a, registered)
-			row.NodeName = node.Name
+			row := namedAlertRow(a, x)
 			if row.Silenced && row.Comment == "" {
-				row.Comment = reasons()[a.WithheldBy]
+				reason := reasons()[a.WithheldBy]
+				row.Comment, row.CommentBy = reason.Text, reason.By
 			}
 			list.rows = append(list.rows, row)
 		}

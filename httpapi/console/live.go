@@ -40,6 +40,8 @@ type eventsBody struct {
 	Late string
 	// Reading says what the operators in the search text do.
 	Reading []*futago.Fact
+	// Marks has the silences of the nodes.
+	Marks page
 }
 
 // eventRow is an event with what each manager received of it.
@@ -201,6 +203,7 @@ func (c *console) live(w http.ResponseWriter, r *http.Request, who Caller) error
 		body.Events.Problem, body.Events.Action = e.Message, e.Action
 		c.log.Debug("no events for the live page", "err", err)
 	}
+	body.Events.Marks = c.marksOfNodes(r, who)
 	c.render(w, http.StatusOK, "live", page{
 		Title: "Events", Nav: "/events", Path: r.URL.RequestURI(), Caller: who, Refresh: true, Unknown: c.unknown(r.Context()), Gap: c.gap(r, body.Events.foundNothing()), Body: body,
 	})
@@ -212,6 +215,7 @@ func (c *console) eventsPart(w http.ResponseWriter, r *http.Request, who Caller)
 	if err != nil {
 		return err
 	}
+	b.Marks = c.marksOfNodes(r, who)
 	c.write(w, http.StatusOK, templatesOf("live"), "events", b)
 	return nil
 }

@@ -24,6 +24,8 @@ type suggestion struct {
 	URL    string `json:"url"`
 	// Noun names its kind for the reader, in the results of the global search.
 	Noun string `json:"noun,omitempty"`
+	// Mark says that a node is silenced.
+	Mark string `json:"mark,omitempty"`
 
 	keywords string
 	rank     int
@@ -73,7 +75,16 @@ func (c *console) namesPart(w http.ResponseWriter, r *http.Request, who Caller) 
 		}
 		return cmp.Or(cmp.Compare(a.rank, b.rank), compareNames(a.Name, b.Name))
 	})
-	return writeJSON(w, found[:min(len(found), maxSuggestions)])
+	found = found[:min(len(found), maxSuggestions)]
+	marks := c.marksOfNodes(r, who)
+	for i := range found {
+		if everything && found[i].Kind == "nodes" {
+			for _, badge := range marks.SilenceOf(found[i].Name).Badges() {
+				found[i].Mark = formatterOf(w)(badge.Word())
+			}
+		}
+	}
+	return writeJSON(w, found)
 }
 
 // namesOfRoles joins what each of the caller's roles may read.

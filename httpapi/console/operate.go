@@ -26,11 +26,16 @@ type choice struct {
 	Grave bool
 	// Failed are the nodes where the job failed, if it has others.
 	Failed []futago.FacilityID
+	// Repeats are the finished jobs that it would run again.
+	Repeats []futago.JobID
 }
 
 // Choices returns what can be done to a job now. The engine has the last word: it knows more
 // of the jobs that come after an ended one.
 func (r *jobRow) Choices() (list []choice) {
+	if r.overtaken {
+		return nil
+	}
 	verbs := engine.Verbs(r.State)
 	if r.NextTurn {
 		verbs = append(verbs, futago.JobVerbHold, futago.JobVerbRelease, futago.JobVerbSkip)
@@ -49,10 +54,7 @@ func (r *jobRow) choice(v futago.JobVerb) choice {
 	switch v {
 	case futago.JobVerbStart:
 		if r.State == futago.JobEnded || r.Lost != nil {
-			c.Name = "Run again"
-		}
-		if r.Lost != nil || r.State == futago.JobEnded && r.Status == futago.JobAbnormal {
-			c.Name = "Retry"
+			c.Name, c.Repeats = "Run again", r.finished()
 		}
 		c.Does, c.Grave, c.Failed = r.starts(), r.State == futago.JobEnded || r.Lost != nil, r.failedNodes()
 	case futago.JobVerbHold:
@@ -97,6 +99,18 @@ func (r *jobRow) choice(v futago.JobVerb) choice {
 	return c
 }
 
+// finished returns the jobs in it that have succeeded, or itself if it is no net.
+func (r *jobRow) finished() (ids []futago.JobID) {
+	didItsWork := r.Reason == futago.JobRan && r.Status != futago.JobAbnormal
+	if r.Jobs == nil && r.State == futago.JobEnded && didItsWork {
+		return []futago.JobID{r.Job}
+	}
+	for _, inner := range r.Jobs {
+		ids = append(ids, inner.finished()...)
+	}
+	return ids
+}
+
 // failedNodes returns the nodes where an ended job did not succeed, or nil if those are all.
 func (r *jobRow) failedNodes() (nodes []futago.FacilityID) {
 	for _, run := range r.Runs {
@@ -124,7 +138,7 @@ func (r *jobRow) starts() string {
 	case r.Status == futago.JobAbnormal && len(r.Runs) == 1 && r.Runs[0].Child != "":
 		return "Its nested session resumes where it failed, and its successors wait for it. A session from before cluster version 3 starts a new one."
 	case r.State == futago.JobEnded:
-		return "It runs again, and its successors wait for it."
+		return "It runs as it was defined when this session began, and its successors wait for it."
 	case r.Lost != nil:
 		return "It runs again where its outcome is unknown. First make sure that it is no longer running there."
 	case r.State != futago.JobRunning:

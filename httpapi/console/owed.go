@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net/http"
@@ -42,6 +43,12 @@ func (w owedRow) Retriable() bool {
 func (w owedRow) HasUnknown() bool {
 	ofJob := slices.ContainsFunc(w.Jobs, func(j work.JobRecord) bool { return j.State == work.Unknown })
 	return w.State == "unknown" || w.State == "failed" && ofJob
+}
+
+// Beginnings are the jobs from which it can run again.
+func (w owedRow) Beginnings() []futago.JobID {
+	finished := w.Finished() // with those that have warned
+	return append(finished, slices.DeleteFunc(w.Troubles(), func(id futago.JobID) bool { return slices.Contains(finished, id) })...)
 }
 
 // remainder is one statement about the jobs that are left. With a Label, that and Jobs replace its fact.
@@ -113,7 +120,7 @@ func (c *console) owedPage(w http.ResponseWriter, r *http.Request, who Caller) (
 	return c.show(w, r, "owed", page{Title: "Unfinished work", Nav: "/work", Caller: who, Body: b})
 }
 
-// operateWork retries, accepts or waives a piece of work.
+// operateWork retries, accepts or waives a piece of work, for a browser without scripts. See work.js.
 func (c *console) operateWork(w http.ResponseWriter, r *http.Request, _ Caller) error {
 	if err := readForm(w, r, maxForm); err != nil {
 		return err
@@ -126,6 +133,7 @@ func (c *console) operateWork(w http.ResponseWriter, r *http.Request, _ Caller) 
 		"retry":   {Verb: work.VerbRetry},
 		"unknown": {Verb: work.VerbRetry, Unknown: true},
 		"as-is":   {Verb: work.VerbRetry, AsIs: true},
+		"from":    {Verb: work.VerbRetry, From: futago.JobID(r.PostForm.Get("from"))},
 		"accept":  {Verb: work.VerbAccept, Jobs: []futago.JobID{futago.JobID(r.PostForm.Get("job"))}},
 		"waive":   {Verb: work.VerbWaive},
 	}[r.PostForm.Get("verb")]
@@ -148,8 +156,8 @@ func (c *console) operateWork(w http.ResponseWriter, r *http.Request, _ Caller) 
 	return nil
 }
 
-// shownWorkOfAlert is how many pieces of work the page of an alert lists.
-const shownWorkOfAlert = 20
+// shownBriefWork is how many pieces of work the page of an alert or a unit lists.
+const shownBriefWork = 20
 
 // workOfAlert returns the unfinished work that an open job alert is about, the oldest first.
 func (c *console) workOfAlert(ctx context.Context, a *alert.Alert) (rows []owedRow, _ error) {
@@ -162,25 +170,57 @@ func (c *console) workOfAlert(ctx context.Context, a *alert.Alert) (rows []owedR
 		list, err = reader.UnfinishedWork(ctx, futago.JobID(a.Unit))
 		list = slices.DeleteFunc(list, func(w work.UnfinishedWork) bool { return w.Session != a.Session })
 	}
-	for i := range min(len(list), shownWorkOfAlert) {
-		rows = append(rows, owedRow{&list[i]})
-	}
-	return rows, err
+	return briefWork(list), err
 }
 
-// workOfSession returns the work that a session has left unfinished, if it has ended and is that work's latest.
-func (c *console) workOfSession(ctx context.Context, s *futago.SessionDetail) (rows []owedRow, _ error) {
-	reader := c.o.Services.Jobs
-	if s.Whole.State != futago.JobEnded {
-		return nil, nil
+// sessionWork is what has become of the work of a session.
+type sessionWork struct {
+	// Owed is what the session has left unfinished, if it is that work's latest.
+	Owed []owedRow
+	// RepairedBy is the session that has finished the work, and ContinuedBy a later one that has not.
+	RepairedBy, ContinuedBy string
+}
+
+// workOfSession also takes the choices from the jobs of a session that a later one has overtaken.
+func (c *console) workOfSession(ctx context.Context, s *futago.SessionDetail, jobs []*jobRow) (w sessionWork, _ error) {
+	ended := s.Whole.State == futago.JobEnded
+	if !ended && len(failuresOf(jobs)) == 0 {
+		return w, nil
 	}
-	list, err := reader.UnfinishedWork(ctx, s.Unit)
+	list, errList := c.o.Services.Jobs.UnfinishedWork(ctx, s.Unit)
+	heads, err := c.o.Services.Jobs.Sessions(ctx, futago.SessionQuery{Unit: s.Unit, Before: s.Number + 1, Limit: 1})
+	if err := cmp.Or(errList, err); err != nil {
+		return w, err
+	}
+	if len(heads.Sessions) > 0 && heads.Sessions[0].ID == s.ID {
+		w.RepairedBy = heads.Sessions[0].MadeUpBy
+	}
 	for i := range list {
-		if list[i].Session == s.ID {
-			rows = append(rows, owedRow{&list[i]})
+		switch {
+		case list[i].Session == s.ID:
+			w.Owed = append(w.Owed, owedRow{&list[i]})
+		case ended && s.Work != "" && list[i].ID == s.Work:
+			w.ContinuedBy = list[i].Session
 		}
 	}
-	return rows, err
+	for _, j := range jobs {
+		j.overtaken = w.RepairedBy != "" || w.ContinuedBy != ""
+	}
+	return w, nil
+}
+
+// workOfUnit returns the oldest of a unit's unfinished work.
+func (c *console) workOfUnit(ctx context.Context, unit futago.JobID) ([]owedRow, error) {
+	list, err := c.o.Services.Jobs.UnfinishedWork(ctx, unit)
+	return briefWork(list), err
+}
+
+// briefWork returns the rows of a page that is about something else.
+func briefWork(list []work.UnfinishedWork) (rows []owedRow) {
+	for i := range min(len(list), shownBriefWork) {
+		rows = append(rows, owedRow{&list[i]})
+	}
+	return rows
 }
 
 // confirmHeader marks a refusal that the form may repeat with the field "confirmed", once the reader has agreed.

@@ -118,9 +118,17 @@ const nobodyNotified = "Nobody was notified"
 
 // handlingOf is an alert's status in the console's words.
 func handlingOf(a *alert.Alert) (words string, unrouted bool) {
-	words = a.Status()
+	shown := *a
+	silenced := a.Open() && a.Silenced()
+	if silenced {
+		shown.Withheld = "silenced" // the mark of its node has the details
+	}
+	words = shown.Status()
 	if a.Ending == alert.Closed {
 		words = strings.Replace(words, alert.Closed, alert.Resolved, 1)
+	}
+	if silenced && a.Ack != nil {
+		words += ", silenced"
 	}
 	unrouted = a.Open() && a.Ack == nil && a.Withheld != "" && a.Hold == "" && len(a.Outcomes) == 0
 	if unrouted {

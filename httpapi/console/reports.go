@@ -27,10 +27,12 @@ type reportForm struct {
 	Values  url.Values
 	Period  report.Period
 	Problem *futago.Error
+
+	now time.Time // in the site's zone
 }
 
 func (c *console) reportForm(r *http.Request) (f reportForm, err error) {
-	f = reportForm{Path: r.URL.Path, Values: url.Values{}}
+	f = reportForm{Path: r.URL.Path, Values: url.Values{}, now: c.siteNow(r)}
 	for key := range strings.FieldsSeq("period from to by on monitor sort print") {
 		if value := typed(r.URL.Query().Get(key)); value != "" {
 			f.Values.Set(key, value)
@@ -41,7 +43,7 @@ func (c *console) reportForm(r *http.Request) (f reportForm, err error) {
 	} else if !f.Values.Has("period") {
 		f.Values.Set("period", "30d")
 	}
-	f.Period, err = report.ParsePeriod(f.Values.Get("period"), f.Values.Get("from"), f.Values.Get("to"), c.siteNow(r))
+	f.Period, err = report.ParsePeriod(f.Values.Get("period"), f.Values.Get("from"), f.Values.Get("to"), f.now)
 	return f, err
 }
 
@@ -68,6 +70,14 @@ func (f reportForm) With(pairs ...string) string {
 	return link(f.Path, v)
 }
 
+// CSV links to the file of the very period that the page shows.
+func (f reportForm) CSV() string {
+	if f.Problem != nil {
+		return f.With("format", "csv")
+	}
+	return f.With("format", "csv", "period", "", "from", f.Period.From.Format(time.RFC3339Nano), "to", f.Period.To.Format(time.RFC3339Nano))
+}
+
 // At links to another report of the same period.
 func (f reportForm) At(path string) string {
 	f.Path = path
@@ -80,17 +90,31 @@ type reportOption struct {
 }
 
 // Periods are those that one click chooses.
-func (f reportForm) Periods() (list []reportOption) {
-	for _, p := range [][2]string{{"24h", "1 day"}, {"7d", "7 days"}, {"30d", "30 days"}, {"this-month", "This month"}, {"last-month", "Last month"}} {
-		list = append(list, reportOption{p[1], f.With("period", p[0], "from", "", "to", ""), f.Values.Get("period") == p[0]})
+func (f reportForm) Periods() []reportOption {
+	named := func(period, title string) reportOption {
+		return reportOption{title, f.With("period", period, "from", "", "to", ""), f.Values.Get("period") == period}
 	}
-	return list
+	return []reportOption{
+		named("24h", "1 day"), named("7d", "7 days"), named("30d", "30 days"),
+		f.lastWeek(), named("this-month", "This month"), named("last-month", "Last month"),
+	}
 }
 
-// Percent formats a share.
+// lastWeek is from Monday to Sunday.
+func (f reportForm) lastWeek() reportOption {
+	sinceMonday := (int(f.now.Weekday()) + 6) % 7
+	from := f.now.AddDate(0, 0, -sinceMonday-7).Format(time.DateOnly)
+	to := f.now.AddDate(0, 0, -sinceMonday-1).Format(time.DateOnly)
+	return reportOption{"Last week", f.With("period", "", "from", from, "to", to), f.Values.Get("from") == from && f.Values.Get("to") == to}
+}
+
+// Percent formats a share. It has three decimals only from 99%, where they tell service levels apart.
 func (reportForm) Percent(p *float64) string {
 	if p == nil {
 		return "–"
+	}
+	if *p < 99 {
+		return fmt.Sprint(min(math.Round(*p*10), 989)/10, "%")
 	}
 	return strings.TrimSuffix(report.Decimal(p), ".000") + "%"
 }

@@ -28,6 +28,9 @@ type jobRow struct {
 	// Lost are its runs of which nobody knows whether they have taken place.
 	Lost []futago.SessionRun
 	Bar  *jobBar
+
+	// overtaken says that a later session has taken its work over, so that nothing is left to do here.
+	overtaken bool
 }
 
 // maxDepth is how deep jobs are indented.
@@ -51,6 +54,9 @@ func look(t *futago.SessionTree, above *jobRow, n *tally, visit func(*jobRow)) *
 			r.Lost = append(r.Lost, run)
 			r.Is = State{"outcome unknown", "bad"}
 		}
+	}
+	if len(t.Runs) == 1 && standsForJob(&t.Runs[0]) && t.State == futago.JobEnded {
+		r.Is = stateOfRun(t.Runs[0])
 	}
 	if r.question() {
 		r.Is = State{"needs approval", "fair"}
@@ -107,7 +113,7 @@ func (r *jobRow) AwaitsAgent() bool {
 
 // Began is when it began on a node, or zero if it has not.
 func (r *jobRow) Began() time.Time {
-	if r.AwaitsAgent() && r.BeganAt.IsZero() {
+	if r.Kept || r.AwaitsAgent() && r.BeganAt.IsZero() {
 		return time.Time{}
 	}
 	return batch.Began(&r.SessionJob)
@@ -146,7 +152,7 @@ func (r *jobRow) Ran() (nodes []futago.FacilityID) {
 }
 
 // Took is how long it has run, "" while it does.
-func (r *jobRow) Took() string { return took(batch.Began(&r.SessionJob), r.EndedAt) }
+func (r *jobRow) Took() string { return took(r.Began(), r.EndedAt) }
 
 // Asks reports whether it waits for a person, who can do something about it here.
 func (r *jobRow) Asks() bool {
@@ -166,7 +172,7 @@ type sessionBody struct {
 	Chosen   jobBody
 	Maps     []jobMap
 	Wait     situationView
-	Owed     []owedRow // what it has left unfinished
+	Work     sessionWork
 }
 
 func (c *console) sessionPage(w http.ResponseWriter, r *http.Request, who Caller) error {
@@ -190,7 +196,7 @@ func (c *console) sessionPage(w http.ResponseWriter, r *http.Request, who Caller
 	slices.SortStableFunc(b.Asks, func(a, b *jobRow) int { return cmp.Compare(len(b.Lost), len(a.Lost)) })
 	placeBars(all, b.StartedAt, cmp.Or(b.Whole.EndedAt, c.o.Now()))
 	b.Failures, b.Wait = failuresOf(all), c.agentWait(r.Context(), b.Whole)
-	if b.Owed, err = c.workOfSession(r.Context(), &s); err != nil {
+	if b.Work, err = c.workOfSession(r.Context(), &s, all); err != nil {
 		return err
 	}
 	b.Chosen = jobBody{SessionStart: s.SessionStart, Job: chosenJob(all, b.Failures, futago.JobID(r.URL.Query().Get("job")))}
@@ -214,8 +220,9 @@ type jobBody struct {
 	Earlier []runBody
 	Older   int // the order with which they continue, or 0
 
-	// Wait is only set on the job's own page.
+	// Wait and Work are only set on the job's own page.
 	Wait situationView
+	Work sessionWork
 }
 
 // jobRun is a job's run on a node.
@@ -239,7 +246,9 @@ func (c *console) jobPage(w http.ResponseWriter, r *http.Request, who Caller) er
 		return err
 	}
 	b := jobBody{SessionStart: s.SessionStart}
+	var all []*jobRow
 	look(&s.Whole, nil, &tally{}, func(j *jobRow) {
+		all = append(all, j)
 		if j.Job == job {
 			b.Job = j
 		}
@@ -252,6 +261,9 @@ func (c *console) jobPage(w http.ResponseWriter, r *http.Request, who Caller) er
 	}
 	slices.Reverse(b.Path)
 	b.Wait = c.agentWait(r.Context(), b.Job)
+	if b.Work, err = c.workOfSession(r.Context(), &s, all); err != nil {
+		return err
+	}
 	if err := c.readRuns(r, &b, shownRuns); err != nil {
 		return err
 	}
@@ -260,8 +272,15 @@ func (c *console) jobPage(w http.ResponseWriter, r *http.Request, who Caller) er
 
 // readRuns adds up to limit runs of the job, and about as many of earlier attempts.
 func (c *console) readRuns(r *http.Request, b *jobBody, limit int) error {
-	for _, run := range b.Job.Runs {
+	runs, err := c.withKeptRuns(r.Context(), b.Job)
+	if err != nil {
+		return err
+	}
+	for _, run := range runs {
 		is := stateOfRun(run)
+		if run.State == futago.JobWaiting && b.Job.State == futago.JobEnded {
+			is = State{"did not run", "dim"}
+		}
 		if slices.ContainsFunc(b.Job.Waits, func(w futago.JobWait) bool { return w.Agent && w.Node == run.Node }) {
 			is = awaitingAgent
 		}

@@ -1,7 +1,9 @@
 package console
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"math"
 	"net/http"
@@ -16,14 +18,14 @@ import (
 )
 
 // silenceReasons returns the comments of the silences that the role sees, by name.
-func (c *console) silenceReasons(ctx context.Context) map[string]string {
-	reasons := map[string]string{}
+func (c *console) silenceReasons(ctx context.Context) map[string]alert.Note {
+	reasons := map[string]alert.Note{}
 	if !c.reads("silences") {
 		return reasons
 	}
 	silences, _ := service.All(ctx, c.o.Services.Objects, alert.Silences) // their own page reports the error
 	for i := range silences {
-		reasons[silences[i].Name] = silences[i].Comment
+		reasons[silences[i].Name] = alert.Note{By: silences[i].Author, Text: silences[i].Comment}
 	}
 	return reasons
 }
@@ -140,8 +142,8 @@ func (c *console) silencesPage(w http.ResponseWriter, r *http.Request, who Calle
 	if wantsExport(r) {
 		return b.Table.export(w, r, "silences")
 	}
-	if b.On+b.Name != "" && r.Header.Get(partHeader) != "silences" && c.reads("alerts") && c.reads("nodes") {
-		preview, err := c.previewSilence(r.Context(), b)
+	if v.Has("draft") && c.reads("alerts") && c.reads("nodes") {
+		preview, err := c.coveredBy(r.Context(), v.Get("draft"))
 		b.Preview, preview.Problem = &preview, shownError(err)
 	}
 	p := page{Title: "Silences", Nav: "/silences", Caller: who, Body: b, console: c}
@@ -151,47 +153,33 @@ func (c *console) silencesPage(w http.ResponseWriter, r *http.Request, who Calle
 	return c.show(w, r, "silences", p)
 }
 
-// maxSilenced is how many nodes and scopes one silence can name.
-const maxSilenced = 100
-
-func (c *console) previewSilence(ctx context.Context, b *silencesBody) (p silencePreview, _ error) {
-	x, err := c.o.Services.Nodes.Repository(ctx)
-	if err != nil {
+// coveredBy returns what a silence would withhold, as the alert engine decides it. draft is the reply to its dry run.
+func (c *console) coveredBy(ctx context.Context, draft string) (p silencePreview, _ error) {
+	var s alert.Silence
+	if json.Unmarshal([]byte(draft), &s) != nil {
+		return p, errNoAction()
+	}
+	x, errNodes := c.o.Services.Nodes.Repository(ctx)
+	if err := cmp.Or(errNodes, alert.Silences.Validate(&s)); err != nil {
 		return p, err
 	}
-	var known []suggestion
-	for _, kind := range []string{"nodes", "scopes"} {
-		list, err := c.facilityNames(ctx, kind)
+	nodes := map[futago.FacilityID]bool{}
+	for _, place := range s.On {
+		for _, id := range x.Nodes(place) {
+			nodes[id] = true
+		}
+	}
+	p.Nodes = len(nodes)
+	withholds := alert.Withholding([]alert.Silence{s}, x)
+	for page, err := range alert.Lister(c.o.Services.Alerts.Alerts).Pages(ctx, alert.Query{Cursor: beforeFirstAlert, Joined: true}) {
 		if err != nil {
 			return p, err
 		}
-		known = append(known, list...)
-	}
-	names, err := indexNames(known).resolve(b.On, true)
-	if err != nil {
-		return p, err
-	}
-	nodes, unregistered := map[string]bool{}, false
-	if len(names) > maxSilenced {
-		return p, futago.Errorf(futago.CodeInvalid, "a silence takes up to %d nodes and scopes", maxSilenced)
-	}
-	for _, name := range names {
-		id := futago.FacilityID(name)
-		if _, scope := x.Scope(id); !scope && len(x.Nodes(id)) == 0 {
-			return p, futago.Errorf(futago.CodeNotFound, "there is no node or scope %q", id)
+		for i := range page.Alerts {
+			if a := &page.Alerts[i]; withholds(a) {
+				p.Alerts = append(p.Alerts, namedAlertRow(a, x))
+			}
 		}
-		for _, node := range x.Nodes(id) {
-			nodes[string(node)] = true
-		}
-		unregistered = unregistered || id == futago.ScopeUnregistered
 	}
-	q := alert.Query{Name: b.Name, Priority: alert.Priority(b.Priority)}
-	if len(names) == 1 {
-		q.On = names[0]
-	}
-	open, err := c.readAlerts(ctx, q)
-	covered := func(a *alertRow) bool {
-		return len(names) <= 1 || nodes[a.Node] || unregistered && a.Node != "" && !a.Registered
-	}
-	return silencePreview{Nodes: len(nodes), Alerts: open.where(covered)}, err
+	return p, nil
 }

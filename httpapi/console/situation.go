@@ -135,6 +135,18 @@ func (p page) Situation(kind, name string) situationView {
 	return p.situationOf(situation.Kind(kind), name, false)
 }
 
+// SilenceOf returns the silences of a node that a row about something else names.
+func (p page) SilenceOf(node string) situationView {
+	all := p.Situation(string(situation.Nodes), node)
+	others := func(c conditionView) bool { return c.Is != situation.Silenced }
+	return situationView{Of: all.Of, Conditions: slices.DeleteFunc(all.Conditions, others)}
+}
+
+// marksOfNodes returns a page without a body, for the replies that mark nodes and are no pages.
+func (c *console) marksOfNodes(r *http.Request, who Caller) page {
+	return page{Caller: who, console: c, situations: c.situationsFor(r)}
+}
+
 // OwnSituation returns that of the page's own object. It also says who has paused it.
 func (p page) OwnSituation(kind, name string) situationView {
 	return p.situationOf(situation.Kind(kind), name, true)

@@ -83,6 +83,12 @@ func stateOfRun(r futago.SessionRun) State {
 	switch {
 	case unknown(&r):
 		return State{"outcome unknown", "bad"}
+	case r.Accepted != "":
+		return State{"accepted", "good"}
+	case r.From != "" && r.Status == futago.JobNormal:
+		return State{"kept", "good"}
+	case r.State == futago.JobEnded && !r.TimedOutAt.IsZero() && r.Status != futago.JobNormal:
+		return State{"timed out", lookOf(r.Status)}
 	case r.State == futago.JobEnded && r.End == futago.RunNotStarted:
 		return State{"not started", "bad"}
 	case r.State == futago.JobEnded:

@@ -49,29 +49,51 @@ func parseTime(s string, now time.Time) (time.Time, error) {
 }
 
 // parsePeriod reads the fields From and To. They accept times as pages show them: a recent
-// one has no date, and the period includes the second or millisecond in To.
+// one has no date, and the period includes the day, minute, second or millisecond in To.
 func parsePeriod(fromText, toText string, now time.Time) (from, to time.Time, err error) {
 	from, errFrom := parseTime(withDate(fromText, now), now)
 	to, errTo := parseTime(withDate(toText, now), now)
-	if _, err := time.Parse(time.DateTime, withDate(toText, now)); err == nil {
-		if strings.Contains(toText, ".") {
-			to = to.Add(time.Millisecond)
-		} else {
-			to = to.Add(time.Second)
-		}
+	if err := cmp.Or(errFrom, errTo); err != nil {
+		return from, to, err
 	}
-	return from, to, cmp.Or(errFrom, errTo)
+	to = endOfUnit(withDate(toText, now), to.In(now.Location())).UTC()
+	if !to.IsZero() && from.After(to) {
+		return from, to, futago.Errorf(futago.CodeInvalid, "the period ends before it begins")
+	}
+	return from, to, nil
 }
 
-// withDate gives a time of day with seconds the date of its latest occurrence.
+// endOfUnit returns the end of the day, minute, second or millisecond that a text names, and that begins at t.
+func endOfUnit(text string, t time.Time) time.Time {
+	text = textfile.Dates(textfile.Fold(text))
+	switch {
+	case hasLayout(text, time.DateOnly):
+		return t.AddDate(0, 0, 1)
+	case hasLayout(text, "2006-01-02 15:04"):
+		return t.Add(time.Minute)
+	case !hasLayout(text, time.DateTime):
+		return t
+	case strings.Contains(text, "."):
+		return t.Add(time.Millisecond)
+	}
+	return t.Add(time.Second)
+}
+
+func hasLayout(text, layout string) bool {
+	_, err := time.Parse(layout, text)
+	return err == nil
+}
+
+// withDate gives a time of day the date of its latest occurrence.
 func withDate(s string, now time.Time) string {
-	if _, err := time.Parse(time.TimeOnly, s); err != nil {
+	if !hasLayout(s, time.TimeOnly) && !hasLayout(s, "15:04") {
 		return s
 	}
-	if t, err := time.ParseInLocation(time.DateTime, now.Format("2006-01-02 ")+s, now.Location()); err == nil && t.After(now.Add(time.Minute)) {
-		now = now.AddDate(0, 0, -1)
+	today := now.Format("2006-01-02 ") + s
+	if t, _ := textfile.TimeOrAgo(today, now, now.Location()); t.After(now.Add(time.Minute)) {
+		return now.AddDate(0, 0, -1).Format("2006-01-02 ") + s
 	}
-	return now.Format("2006-01-02 ") + s
+	return today
 }
 
 // ServerTime lets the script compute ages without trusting the browser's clock.

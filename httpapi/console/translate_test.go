@@ -28,7 +28,7 @@ func TestAlertListTranslatesOnlyOwnText(t *testing.T) {
 	} {
 		a := alert.Alert{Source: alert.FromMonitor, Name: "workers", Priority: alert.Critical, Message: c.message, Fact: c.f}
 		var page strings.Builder
-		if err := japanese().templates(templatesOf("alerts")).ExecuteTemplate(&page, "alert-cells", alertRowOf(&a, false)); err != nil {
+		if err := japanese().templates(templatesOf("alerts")).ExecuteTemplate(&page, "alert-cells", map[string]any{"Row": alertRowOf(&a, false)}); err != nil {
 			t.Fatal(err)
 		}
 		if _, cell, _ := strings.Cut(page.String(), `<td class="clip"`); !strings.Contains(cell[strings.Index(cell, ">"):], c.want) {

@@ -35,7 +35,8 @@ type unitBody struct {
 	// Refused is why a session was not started.
 	Refused *futago.Error
 	// Day is the business day to start, or "" for the present.
-	Day string
+	Day  string
+	Owed []owedRow
 }
 
 // question is a variable that whoever starts a session is asked for.
@@ -124,12 +125,29 @@ func (c *console) unitPage(w http.ResponseWriter, r *http.Request, who Caller) e
 		if at.IsZero() {
 			at = c.o.Now()
 		}
-		b.Plan, err = c.o.Services.Jobs.PlanJobs(r.Context(), startOf(b.ID, v), at)
+		b.Plan, err = c.plan(r.Context(), who, &b, startOf(b.ID, v), at)
 	}
 	if err != nil {
 		b.NoPlan = asError(err)
 	}
 	return c.show(w, r, "unit", page{Name: string(b.ID), Nav: "/jobs", Caller: who, Body: b})
+}
+
+// plan returns what a start would do at a time. That of a business day is its dry run, which knows the day's time.
+func (c *console) plan(ctx context.Context, who Caller, b *unitBody, start futago.JobStart, at time.Time) ([]futago.JobStep, error) {
+	if b.Day == "" {
+		return c.o.Services.Jobs.PlanJobs(ctx, start, at)
+	}
+	for _, q := range b.Questions {
+		if q.Secret() && q.Value == nil {
+			start.Variables[q.Name] = "{{" + q.Name + "}}" // no address has the answer
+		}
+	}
+	out, err := c.o.Services.Jobs.StartDays(ctx, service.Actor{Name: who.Name}, batch.BusinessDays{JobStart: start, Day: b.Day, DryRun: true})
+	if err != nil {
+		return nil, err
+	}
+	return out.Days[0].Steps, nil
 }
 
 func (c *console) unit(ctx context.Context, r *http.Request, f formatter, id futago.JobID, given url.Values) (b unitBody, err error) {
@@ -140,6 +158,9 @@ func (c *console) unit(ctx context.Context, r *http.Request, f formatter, id fut
 	b.Day = typed(given.Get("day"))
 	if r.Header.Get(partHeader) == "situation" {
 		return b, nil
+	}
+	if b.Owed, err = c.workOfUnit(ctx, id); err != nil || r.Header.Get(partHeader) == "unfinished" {
+		return b, err
 	}
 	triggers, err := c.triggersByUnit(ctx)
 	if err != nil {
@@ -183,7 +204,7 @@ func toPlan(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, link("/jobs/"+url.PathEscape(chi.URLParam(r, "id")), v), http.StatusSeeOther)
 }
 
-// start begins a session. What was filled in comes back with a refusal.
+// start begins a session, for a browser without scripts. What was filled in comes back with a refusal.
 func (c *console) start(w http.ResponseWriter, r *http.Request, who Caller) error {
 	if err := readForm(w, r, maxAnswers); err != nil {
 		return err

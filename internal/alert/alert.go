@@ -147,10 +147,27 @@ type Occurrence struct {
 // alert gets worse.
 type Ack struct {
 	Owner   string    `json:"owner"`
+	By      string    `json:"by,omitzero" doc:"Who acknowledged it for the owner, if that was another user. It is read from the history, and never stored."`
 	Comment string    `json:"comment,omitempty"`
 	At      time.Time `json:"at,omitzero"`
 	ByLink  bool      `json:"by_link,omitzero" doc:"It came from the link in a message."`
 	Until   time.Time `json:"until,omitzero"`
+}
+
+// Author is who has acknowledged.
+func (a Ack) Author() string { return cmp.Or(a.By, a.Owner) }
+
+// NameAcknowledger sets [Ack.By], if the history still has the line of the acknowledgement.
+func (a *Alert) NameAcknowledger() {
+	if a.Ack == nil || a.Ack.ByLink {
+		return
+	}
+	i := slices.IndexFunc(a.History, func(e Entry) bool { return e.By != "" && e.At.Equal(a.Ack.At) })
+	if i >= 0 && a.History[i].By != a.Ack.Owner {
+		named := *a.Ack
+		named.By = a.History[i].By
+		a.Ack = &named
+	}
 }
 
 // Note is what a person wrote about an alert.
@@ -227,6 +244,8 @@ func (a *Alert) Status() string {
 	switch {
 	case a.Priority.Closes():
 		parts = []string{a.ending() + " after " + a.ChangedAt.Sub(a.Since).Round(time.Second).String()}
+	case a.Ack != nil && a.Ack.By != "":
+		parts = []string{"acknowledged by " + a.Ack.By + " for " + a.Ack.Owner}
 	case a.Ack != nil:
 		parts = []string{"acknowledged by " + a.Ack.Owner}
 	case a.Withheld != "":

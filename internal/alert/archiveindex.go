@@ -20,7 +20,7 @@ const maxIndexed = 500_000
 
 // ArchiveIndex has what lists select resolved alerts by, so that they decode only their page. Each
 // manager derives it on demand, from the newest alert as far back as lists have gone. It relies on
-// archived alerts never changing, and may still have deleted ones. The zero value is ready for use.
+// archived alerts gaining only comments, and may still have deleted ones. The zero value is ready for use.
 type ArchiveIndex struct {
 	// LiveRevision, if set, changes with the documents of [Live]. Without it, each list scans them.
 	LiveRevision func() uint64
@@ -65,6 +65,7 @@ func decodeArchived(doc []byte) (archived, error) {
 	}
 	for t := range timesOf(doc, "changed_at") {
 		e.changed = max(e.changed, t.Unix())
+		e.lastLine = max(e.lastLine, t.Add(CommentPeriod).Unix())
 	}
 	for t := range timesOf(doc, "at") {
 		e.lastLine = max(e.lastLine, t.Unix())

@@ -186,6 +186,7 @@ func (l *listing) readPage(ctx context.Context) (Page, error) {
 		if err := sent.assess(ctx, a); err != nil {
 			return Page{}, err
 		}
+		a.NameAcknowledger()
 		if !l.query.History {
 			a.History = nil
 		}

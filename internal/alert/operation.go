@@ -74,21 +74,52 @@ func (r *Request) Done(a *Alert) bool {
 	return slices.ContainsFunc(a.History, func(e Entry) bool { return e.Request == r.ID })
 }
 
-// Targets returns the open alerts that the request has yet to change.
-func (r *Request) Targets(ctx context.Context, from record.Reader) (list []Alert, _ error) {
+// CommentPeriod is how long after its end an alert still takes comments.
+const CommentPeriod = time.Hour
+
+// changes reports whether the request has an effect on an alert that it has not been applied to.
+func (r *Request) changes(a *Alert) bool {
+	if !a.Open() {
+		return r.Action == ActionComment && r.At.Sub(a.ChangedAt) < CommentPeriod
+	}
+	return r.Action != ActionUnack || a.Ack != nil
+}
+
+// Targets returns the alerts that the request has yet to change, and how many it has changed already.
+func (r *Request) Targets(ctx context.Context, from record.Reader) (list []Alert, done int, _ error) {
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(r.IDs))) {
 		a, err := Get(ctx, from, id)
 		switch {
 		case err != nil:
-			return nil, err
+			return nil, 0, err
 		case r.Done(&a):
-		case a.Open():
+			done++
+		case r.changes(&a):
 			list = append(list, a)
-		case len(r.IDs) == 1:
-			return nil, futago.Errorf(futago.CodeConflict, "alert %d is already resolved", id)
+		case len(r.IDs) == 1 && !a.Open():
+			return nil, 0, futago.Errorf(futago.CodeConflict, "alert %d is already resolved", id)
 		}
 	}
-	return list, nil
+	return list, done, nil
+}
+
+// CommentArchived adds a request's comment to those of its alerts that are in the archive.
+func (s *State) CommentArchived(ctx context.Context, from record.Reader, now time.Time, r Request) error {
+	for _, id := range r.IDs {
+		if r.Action != ActionComment || s.live[id] != nil {
+			continue
+		}
+		a, found, err := Archive.Get(ctx, from, DocName(id))
+		if err != nil {
+			return err
+		}
+		if found && r.changes(&a) && !r.Done(&a) {
+			a.Note = &Note{r.By, r.Comment, now}
+			a.addLine(Entry{At: now, Text: "comment by " + r.By + ": " + r.Comment, By: r.By, Request: r.ID})
+			put(s, Archive, DocName(id), a)
+		}
+	}
+	return nil
 }
 
 // Operate processes a request and removes it.
@@ -102,15 +133,15 @@ func (s *State) Operate(now time.Time, r Request) {
 	for _, id := range r.IDs {
 		a := s.live[id]
 		switch {
-		case a == nil || !a.Open():
-		case r.coversPeers():
+		case a == nil:
+		case a.Open() && r.coversPeers():
 			targets = append(targets, s.withPeers(a)...)
 		default:
 			targets = append(targets, a)
 		}
 	}
 	for _, a := range targets {
-		if a.Open() && !r.Done(a) {
+		if r.changes(a) && !r.Done(a) {
 			s.operate(a, now, r)
 		}
 	}

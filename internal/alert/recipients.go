@@ -3,6 +3,8 @@ package alert
 import (
 	"slices"
 	"time"
+
+	"github.com/futago/futago/internal/node"
 )
 
 // Recipients returns the channels that the routes would notify of an alert, whatever their calendars and the silences.
@@ -15,4 +17,15 @@ func (c *Config) Recipients(a *Alert, now time.Time) []string {
 	}
 	slices.Sort(channels)
 	return slices.Compact(channels)
+}
+
+// Withholding returns the test of whether some silences, while they are in effect, withhold an alert.
+func Withholding(silences []Silence, nodes *node.Index) func(*Alert) bool {
+	c := Config{Silences: slices.Clone(silences), Nodes: nodes}
+	for i := range c.Silences {
+		s := &c.Silences[i]
+		s.From, s.Until, s.Calendar = time.Time{}, time.Time{}, ""
+	}
+	p := c.at(time.Time{})
+	return func(a *Alert) bool { return p.silence(a) != "" }
 }

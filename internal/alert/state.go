@@ -309,7 +309,14 @@ func (s *State) logSignal(a *Alert, now time.Time, state string, sig Signal) {
 func (s *State) log(a *Alert, now time.Time, text string) *Entry { return s.logFact(a, now, text, nil) }
 
 func (s *State) logFact(a *Alert, now time.Time, text string, f *futago.Fact) *Entry {
-	a.History = append(a.History, Entry{At: now, Text: text, Fact: f})
+	a.addLine(Entry{At: now, Text: text, Fact: f})
+	s.touch(a)
+	return &a.History[len(a.History)-1]
+}
+
+// addLine adds to the history, and drops the oldest lines after the first if it is full.
+func (a *Alert) addLine(e Entry) {
+	a.History = append(a.History, e)
 	size := 0
 	for i := len(a.History) - 1; i > 0; i-- {
 		size += textSize(a.History[i].Text) + 80 + fact.Size(a.History[i].Fact)
@@ -318,8 +325,6 @@ func (s *State) logFact(a *Alert, now time.Time, text string, f *futago.Fact) *E
 			break
 		}
 	}
-	s.touch(a)
-	return &a.History[len(a.History)-1]
 }
 
 // Sweep has the next Plan evaluate every alert, or continue with those for which the work of

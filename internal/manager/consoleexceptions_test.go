@@ -84,7 +84,7 @@ func (c *consoleSite) checkWeeklyMaintenance() {
 	c.See("#silences", "Sat 23:00–01:30")
 	c.admin.await("calendars", `"time_zone":"Asia/Tokyo","rules":[{"days":["sat"],"hours":["23:00-25:30"]}]`)
 	c.admin.await("silences", `"on":["tok-web01"],"calendar":"weekly-`)
-	c.Click("#silences [data-calendar]", "Remove")
+	c.Click("#silences [data-end-silence]", "Remove")
 	c.See("#toasts", "Ended the silence")
 	c.admin.await("calendars", "[]")
 }

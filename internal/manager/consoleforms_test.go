@@ -150,6 +150,11 @@ func TestConsoleForms(t *testing.T) {
 		c.Click("#save", "")
 		c.See(".note.good", "Saved")
 	}
+	saveUnchanged := func() {
+		t.Helper()
+		c.Click("#save", "")
+		c.See(".note.good", "Nothing changed.")
+	}
 	c.Open(c.base + "/add/check")
 	c.Choose("[name=variant]", "disk")
 	c.Fill("#form [name=name]", "space")
@@ -179,7 +184,7 @@ func TestConsoleForms(t *testing.T) {
 	c.admin.do(200, "PUT", "silences/one", `{"name":"one","until":"2099-01-01T00:00:00Z","subject":{"source":"monitor","name":"space","node":"n1","key":""}}`)
 	c.admin.s.awaitReply(c.admin.at.Peer(), "/silences", `"name":"one"`) // the console is the standby's
 	c.Open(c.base + "/config?kind=silences&name=one")
-	save()
+	saveUnchanged()
 
 	c.Open(c.base + "/config?kind=groups&new")
 	c.Fill("#form [name=name]", "app")
@@ -216,7 +221,7 @@ func TestConsoleForms(t *testing.T) {
 			c.Click(tab, "")
 			c.See(tab+"[aria-pressed=true]", "")
 		}
-		save()
+		saveUnchanged()
 		c.admin.stores(path, before)
 	}
 	c.Open(c.base + "/config?kind=monitors&name=space")

@@ -85,7 +85,7 @@ func (c *consoleSite) removeSeveralNodes() {
 
 	c.admin.do(204, "DELETE", "jobs/reload", "")
 	c.Menu("#node-form", "[value=remove]", "")
-	c.See("#confirm details[open]", "port on sw1")
+	c.See("#confirm li", "port on sw1")
 	c.seeExactly("#confirm li:has(a)", "They are taken off this status page: public")
 	c.See("#confirm li", "if they serve nothing else: port")
 	c.Inspect("remove-nodes")

@@ -114,6 +114,8 @@ func TestConsoleEditsOneSite(t *testing.T) {
 	c.Click("#test", "")
 	c.seeExactly("#outcome .is", "ok")
 	c.Click("#save", "")
+	c.See("#outcome", "closes these open alerts without a recovery")
+	c.Click("#form a", "Continue")
 	c.admin.await("monitor-status?on=shop", `"priority":"ok"`)
 	othersStay("an edit")
 
@@ -140,7 +142,7 @@ func TestConsoleEditsOneSite(t *testing.T) {
 	c.Open(c.base + "/nodes/shop")
 	c.Menu("#health .head", "#remove-node", "")
 	c.seeExactly("#confirm li", "Its checks stop, and their alerts close.",
-		"Its history stays. A new site or host with the ID shop continues it, with its outages and availability.")
+		"This ends the graphs and availability of shop, which another name would not continue")
 	c.Click("#confirm button", "Yes")
 	c.See("#toasts", "Removed shop")
 	othersStay("a removal")

@@ -105,20 +105,20 @@
       ? page.fieldError("url", "For an address with a token or key, use “Other check”, which stores it encrypted.")
       : e;
   };
-  const { slug } = page;
+  const { slug } = ui;
   // newNode returns the ID and the display name of a new node, whose name was typed in field.
   // A name that is not a valid ID gets a unique one, which is fallback unless the name is in Latin letters.
   async function newNode(field, name, fallback) {
     if (!name) throw page.fieldError(field, "Fill in this field.");
-    if (page.isName(name)) return { id: name };
+    if (ui.isName(name)) return { id: name };
     const { reply: similar } = await ui.api("GET", `/part/names?${new URLSearchParams({ kinds: "nodes", q: name })}`);
     if (similar.some((node) => node.detail === name))
       throw page.fieldError(field, "{} exists already. Choose another name.", name);
-    return { id: await page.freeName(page.latinSlug(name) || fallback, "nodes", "scopes"), name };
+    return { id: await ui.freeName(ui.latinSlug(name) || fallback, "nodes", "scopes"), name };
   }
   // siteNode is newNode for a site. A name that the form has suggested is made unique.
   async function siteNode(name, url, suggested) {
-    if (page.isName(name) && name === suggested) return { id: await page.freeName(name, "nodes", "scopes") };
+    if (ui.isName(name) && name === suggested) return { id: await ui.freeName(name, "nodes", "scopes") };
     return newNode("name", name, slug(url.host + url.pathname) || "site");
   }
   const parameterField = (p, defaults) => ({
@@ -215,6 +215,7 @@
       stored.on === node ? t("All settings:") : t("All settings, for every node of {}:", stored.on),
       ...stored.monitors.flatMap((name) => [" ", link(formOf(name), name)]),
     );
+    const noValues = t("This template has no values of its own. Threshold on the node's page changes a limit.");
     const inForce = [...replaced].map(([p, value]) => `${uses.label(p.name)}: ${value ?? t("off")}`).join(", ");
     const exceptions =
       replaced.size > 0 &&
@@ -228,7 +229,7 @@
         { id: "replaced" },
       );
     page.show(
-      [exceptions, page.form.element, account.element, others],
+      [exceptions, !fields.length && note("", noValues), page.form.element, account.element, others],
       fields.length > 0 && t("Save"),
       async () => {
         await uses.send(stored.template, [node], read(), call).catch(explain);
@@ -368,10 +369,12 @@
         addresses: node.addresses?.filter((a) => !isName(a)),
       });
       if (node.snmp?.user) node.snmp.version ??= "3";
-      for (const id of node.scopes ?? []) {
-        page.checkName("scopes", id);
-        if (await page.find("scopes", id)) continue;
-        if (!(await ui.confirm(t("Create the scope {}?", id)))) return page.report();
+      for (const [i, text] of (node.scopes ?? []).entries()) {
+        const scope = await ui.scopeNamed(text);
+        node.scopes[i] = scope.id;
+        if (await page.find("scopes", scope.id)) continue;
+        if (!(await ui.confirm(t("Create the scope {}?", text)))) return page.report();
+        if (scope.name) await page.create("scopes", "id", scope); // the addition would give it no name
       }
       node.templates = Object.fromEntries(templates.map((name) => [name, {}]));
       const add = (silence) => call("POST", "repository/additions", { node, expects_agent: needsAgent, silence });

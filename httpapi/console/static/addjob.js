@@ -10,6 +10,7 @@
       key: "cron",
       type: "string",
       label: t("Schedule"),
+      required: true,
       example: "02:00",
       help: t("A time of day for every day, or the five fields of a crontab."),
     },
@@ -22,17 +23,17 @@
   ];
 
   async function save() {
-    const addition = page.form.read(true);
+    const addition = page.form.read();
     page.checkName("name", addition.name);
-    const [daily, hour, minute] = /^(\d\d?):(\d\d)$/.exec(addition.cron?.normalize("NFKC").trim()) ?? [];
-    if (daily) addition.cron = `${Number(minute)} ${Number(hour)} * * *`;
+    addition.cron = page.asCron(addition.cron);
     const { reply } = await page.call("POST", "job-additions", addition).catch((e) => {
       throw e.status === 409 ? page.fieldError("name", "{} exists already. Choose another name.", addition.name) : e;
     });
     page.warnings.push(...reply.doubts);
-    const notified = reply.channels.length
-      ? t("A failure would be sent to {}.", reply.channels.join(", "))
-      : t("Nobody would be notified of a failure, because no route selects it.");
+    const { channels } = reply; // null if the role may not read routes
+    let notified = "";
+    if (channels?.length) notified = t("A failure would be sent to {}.", channels.join(", "));
+    else if (channels) notified = t("Nobody would be notified of a failure, because no route selects it.");
     await page.done(`${t("{} is added.", addition.name)} ${notified}`, `/jobs/${encodeURIComponent(addition.name)}`);
   }
 

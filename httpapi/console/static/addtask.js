@@ -15,9 +15,9 @@
 
   // addNode creates a node under a name that may be any text, and resolves to its ID.
   async function addNode(name, fallback, fields) {
-    const named = page.isName(name)
+    const named = ui.isName(name)
       ? { id: name }
-      : { id: await page.freeName(page.latinSlug(name) || fallback, "nodes", "scopes"), name };
+      : { id: await ui.freeName(ui.latinSlug(name) || fallback, "nodes", "scopes"), name };
     await call("POST", "repository/additions", { node: { ...named, platform: "other", ...fields } }).catch((e) => {
       throw e.status === 412 ? page.fieldError("name", "{} exists already. Choose another name.", name) : e;
     });
@@ -27,7 +27,7 @@
   // addMonitor gives a new node its check, and resolves to the monitor's name. A refusal also removes the node.
   async function addMonitor(node, wanted, check) {
     try {
-      const name = await page.freeName(wanted, "monitors");
+      const name = await ui.freeName(wanted, "monitors");
       await page.create("monitors", "name", { name, on: node, ...check });
       return name;
     } catch (e) {
@@ -54,7 +54,7 @@
       const { name, address, port } = page.form.read(),
         isName = /[a-z]/i.test(address) && !address.includes(":");
       if (port === 0) throw page.fieldError("port", "Enter a port from 1 to 65535.");
-      const id = await addNode(name, page.slug(address) || "host", {
+      const id = await addNode(name, ui.slug(address) || "host", {
         [isName ? "host_names" : "addresses"]: [address],
         templates: port ? undefined : { ping: {} },
       }).catch((e) => {
@@ -86,7 +86,7 @@
         label: t("Schedule"),
         required: true,
         example: "30 2 * * *",
-        help: t("As in its crontab, or a period such as 1d."),
+        help: t("As in its crontab, a time of day, or a period such as 1d."),
       },
       {
         key: "command",
@@ -101,7 +101,7 @@
     page.form = buildForm({ fields }, { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone });
     page.show([page.form.element], t("Save"), async () => {
       const { name, cron: schedule, command, grace } = page.form.read(),
-        expected = { ...expectation(schedule.normalize("NFKC").trim()), grace };
+        expected = { ...expectation(page.asCron(schedule)), grace };
       const id = await addNode(name, "cron-job"),
         monitor = await addMonitor(id, id, { call: expected }),
         path = page.pathOf("monitors", monitor);

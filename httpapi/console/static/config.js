@@ -104,36 +104,18 @@
       },
       { route: !name },
     );
-    async function store(channel) {
-      if (channel.heartbeat || !form.read().route) return "";
-      let route = channel.name;
-      for (let n = 2; routes.some((r) => r.name === route); n++) route = `${channel.name.slice(0, 60)}-${n}`;
-      await call(
-        "PUT",
-        page.pathOf("routes", route),
-        { name: route, channels: [channel.name] },
-        { "If-None-Match": "*" },
-      );
-      if (!routes.length) {
-        // the channel was saved with a warning that it has no route, so ask again
-        page.warnings.length = 0;
-        await call("POST", `${plural}?dry_run=true`, [channel]).catch((e) => page.warnings.push(e.message));
-      }
-      return t("Route {} sends it all alerts.", route);
-    }
     // A command or job for every alert is never a default.
     page.root.addEventListener("input", ({ target }) => {
       if (target.name !== "variant") return;
       form.element.hidden = target.value === "heartbeat";
       if (["command", "job"].includes(target.value)) form.element.querySelector(":checked")?.click();
     });
-    return {
-      element: form.element,
-      store: (channel) =>
-        store(channel).catch((e) => {
-          page.warnings.push(t("Its route was not created, so it receives no alerts."), e.message);
-        }),
-    };
+    return { element: form.element, isTaken: (channel) => !channel.heartbeat && form.read().route };
+  }
+
+  async function describeRoute(channel) {
+    const [route] = routesOf(await get("routes"), channel);
+    return route ? t("Route {} sends it all alerts.", route.name) : "";
   }
 
   // views shows a value as a form or as YAML, and reads it from the one in sight.
@@ -149,8 +131,16 @@
       return reply;
     };
     const read = async (draft) => (page.form ? page.form.read(draft) : (await convert({ text: text.value })).value);
-    const showForm = (value) =>
-      slot.replaceChildren(h("fieldset", { disabled: !writes }, (page.form = buildForm({ fields }, value)).element));
+    function showForm(value) {
+      const { element, unshown } = (page.form = buildForm({ fields }, value));
+      const more = data.yaml
+        ? t("More is in the YAML: {}", unshown.join(", "))
+        : t("Saving keeps: {}", unshown.join(", "));
+      slot.replaceChildren(
+        h("fieldset", { disabled: !writes }, element),
+        unshown.length ? h("p", { className: "sub", id: "unshown" }, more) : "",
+      );
+    }
     const tab = (id, label, show) =>
       page.button(
         id,
@@ -217,9 +207,27 @@
   }
   // nameDisplay derives a valid name from any other text, which becomes the title if there is none.
   async function nameDisplay(display, fallback) {
-    if (!display.name || page.isName(display.name)) return;
+    if (!display.name || ui.isName(display.name)) return;
     display.title ||= display.name;
-    display.name = await page.freeName(page.latinSlug(display.name) || fallback, "displays");
+    display.name = await ui.freeName(ui.latinSlug(display.name) || fallback, "displays");
+  }
+  // nameFacility derives the ID of a node or scope from any other text, which becomes its name if it has none.
+  async function nameFacility(facility) {
+    if (!facility.id || ui.isName(facility.id)) return;
+    facility.name ||= facility.id;
+    facility.id = await ui.freeName(ui.latinSlug(facility.id) || plural.slice(0, -1), "nodes", "scopes");
+  }
+  // closeFirst puts the closed dates that were added at a calendar's end, where they could close nothing, before
+  // its other rules. A date among its holidays becomes such a rule.
+  function closeFirst(calendar, storedRules = []) {
+    const isDate = (text) => /^\d{4}-\d\d-\d\d$/.test(text);
+    const isStored = (rule) => storedRules.some((old) => !Object.keys(ui.patchOf(old, rule)).length);
+    const closesNewDates = (rule) => rule.closed && rule.days?.every(isDate) && !isStored(rule);
+    const { rules = [], holidays = [] } = calendar;
+    rules.unshift(...rules.splice(rules.findLastIndex((rule) => !closesNewDates(rule)) + 1));
+    if (!holidays.some(isDate)) return;
+    rules.unshift({ days: holidays.filter(isDate), closed: true });
+    calendar.holidays = holidays.every(isDate) ? undefined : holidays.filter((name) => !isDate(name));
   }
   const wallWarning = () =>
     Object.assign(
@@ -309,6 +317,8 @@
     async function read() {
       const value = await view.read();
       if (plural === "displays" && !name) await nameDisplay(value, isWall ? "wall" : "status");
+      if (key === "id" && !name) await nameFacility(value);
+      if (plural === "calendars") closeFirst(value, initial.rules);
       page.checkName(key, value[key]);
       if (plural === "displays" && !isWall) await completeServices(value);
       return value;
@@ -324,34 +334,33 @@
       const variablesOf = (object) => JSON.stringify(object).match(/\{\{node\.[^}]*\}\}/g) ?? [];
       const losesVariable = shared.length && variablesOf(stored.reply).some((v) => !variablesOf(value).includes(v));
       if (losesVariable && !(await ui.confirm(t("Use the same value for every node?"), shared))) return page.report();
-      if (plural === "nodes") value.scopes ??= []; // otherwise they would stay
+      if (plural === "nodes" && initial.scopes) value.scopes ??= []; // otherwise they would stay
+      const withRoute = offer?.isTaken(value) ? "?with_route=true" : "";
       if (plural === "users" && name) {
-        const change = { role: value.role.join(), password: value.password, disabled: !!value.disabled };
-        if (!(await withTokenChoice((query) => call("PUT", pathOf(name) + query, change, unchanged))))
+        const account = ({ role, password, disabled }) => ({ role: role.join(), password, disabled: !!disabled }),
+          change = ui.patchOf(account(initial), account(value));
+        if (!(await withTokenChoice((query) => call("PATCH", pathOf(name) + query, change, unchanged))))
           return page.report();
       } else if (plural === "users")
         await call("POST", plural, { name: value.name, role: value.role.join(), password: value.password });
-      else await (name ? call("PUT", pathOf(name), value, unchanged) : page.create(plural, key, value));
-      const more = value.schedule ? await nextStarts(value.name).catch((e) => e.message) : await offer?.store(value);
+      else if (name) await call("PATCH", pathOf(name) + withRoute, ui.patchOf(initial, value), unchanged);
+      else await page.create(plural, key, value, withRoute);
+      const whatFollows = value.schedule ? nextStarts : withRoute && describeRoute;
+      const more = whatFollows ? await whatFollows(value.name).catch((e) => e.message) : "";
       await page.done(
-        `${t("Saved {}.", value[key])} ${more ?? ""}`,
+        `${t("Saved {}.", value[key])} ${more}`,
         plural === "displays" ? `${list}&name=${encodeURIComponent(value[key])}` : pageOf(value[key]),
       );
     }
     async function remove() {
       if (plural === "nodes") return (await removeNodes([name])) ? location.assign("/nodes") : page.report();
       const isUser = plural === "users";
-      await call("DELETE", `${pathOf(name)}?dry_run=true${isUser ? "&keep_tokens=true" : ""}`, null, unchanged);
-      if (isUser) page.warnings.length = 0; // the next question names the tokens
-      if (
-        !(await ui.confirm(
-          t("Remove {}?", name),
-          shared.concat((await page.messages(page.warnings)).map((w) => w.replace(/^this/, "This"))),
-        ))
-      )
-        return page.report();
+      const planned = await ui.dryRun("DELETE", pathOf(name) + (isUser ? "?keep_tokens=true" : ""), null, unchanged),
+        ends = isUser ? [] : await ui.allConsequences(planned); // the next question names a user's tokens
+      if (!(await ui.confirm(t("Remove {}?", name), [...shared, ...ends]))) return page.report();
       if (!(await withTokenChoice((query) => call("DELETE", pathOf(name) + query, null, unchanged))))
         return page.report();
+      if (plural === "silences") await ui.removeOwnCalendar(initial);
       page.warnings.length = 0;
       await page.done(t("Removed {}.", name), data.home || list);
     }
@@ -367,6 +376,7 @@
     );
     if (!writes) page.report(note("", t("Your role may not change this.")));
     else if (name && plural === "displays") await showLink(name);
+    else if (plural === "rules" && query.get("new")) document.getElementById("test").click(); // it is made from an event
   }
 
   // managerOrigins returns the origins of the managers, or none if the role may not read the status.

@@ -40,13 +40,31 @@ const ui = (() => {
     return resolved;
   }
 
+  // unanswered has the keys of the changes whose outcome is unknown, so that sending one again repeats it.
+  const unanswered = new Map();
+  // deliver sends a change until the managers have decided it, up to four times. Its key makes that harmless.
+  async function deliver(change, request) {
+    const key = unanswered.get(change) ?? crypto.randomUUID();
+    unanswered.set(change, key);
+    for (const pause of [0, 500, 1500, 3000]) {
+      if (pause) await new Promise((resume) => setTimeout(resume, pause));
+      const r = await request(key).catch(() => null);
+      if (!r || r.status === 502 || r.status === 504 || (pause && r.status === 503)) continue;
+      unanswered.delete(change);
+      return r;
+    }
+    throw new Error(t("The outcome is unknown, because the manager did not respond. Send it again: it takes effect at most once."));
+  }
   async function api(method, path, body, headers) {
     // Forms reword some errors, and errorText translates them afterwards.
     const english = path.startsWith("/api/") && { "Accept-Language": "en" };
-    const r = await fetch(path, { method, body: body == null || body instanceof Blob ? body : JSON.stringify(body), headers: { "Content-Type": "application/json", ...english, ...headers } })
-      .catch(() => { throw new Error(t("The manager did not respond.")); });
+    const sent = body == null || body instanceof Blob ? body : JSON.stringify(body);
+    const request = (key) => fetch(path, { method, body: sent, headers: { "Content-Type": "application/json", ...english, ...(key && { "Idempotency-Key": key }), ...headers } });
+    const onlyAsks = method === "GET" || !english || /dry_run=true|-tests$/.test(path) || body?.dry_run;
+    const r = onlyAsks ? await request().catch(() => { throw new Error(t("The manager did not respond.")); }) : await deliver(`${method} ${path} ${sent}`, request);
+    if (r.redirected && new URL(r.url).pathname === "/sign-in") throw Object.assign(new Error(t("Your session has ended. Sign in in another tab, then try again here.")), { status: 401 });
     const reply = r.headers.get("Content-Type")?.includes("json") && r.status !== 204 ? await r.json() : null;
-    if (r.ok) return { reply, etag: r.headers.get("ETag"), warning: r.headers.get("Futago-Warning") };
+    if (r.ok) return { reply, etag: r.headers.get("ETag"), warning: r.headers.get("Futago-Warning"), effect: r.headers.get("Futago-Effect") };
     const message = [reply?.detail ?? `HTTP ${r.status}`, reply?.action].filter(Boolean).join("; ");
     throw Object.assign(new Error(message), { status: r.status, detail: reply?.detail, action: reply?.action, errors: reply?.errors, fields: reply?.fields, job: reply?.job, fact: reply?.fact });
   }
@@ -91,6 +109,10 @@ const ui = (() => {
     form?.addEventListener("submit", (e) => send(e, work, fail));
     return form;
   }
+  // takesOver is submits for the buttons that match a selector, in forms that are renewed with their page.
+  function takesOver(selector, work) {
+    addEventListener("submit", (e) => e.submitter?.matches(selector) && send(e, (_, button) => work(e.target, button)), true);
+  }
   async function send(e, work, fail) {
     const form = e.target, note = form.querySelector(".note[role=alert]");
     e.preventDefault();
@@ -103,7 +125,7 @@ const ui = (() => {
       await work(form.elements, e.submitter?.value);
     } catch (error) {
       if (error.status === 401) $("signed-out").hidden = false;
-      const text = error.status === 401 ? t("Your session has ended. Sign in in another tab, then try again here.") : fail ? "" : await errorText(error.message);
+      const text = error.status === 401 ? t("Your session has ended. Sign in in another tab, then try again here.") : fail ? "" : await errorText(error.message, error.fact);
       if (fail) await fail(error);
       else note ? Object.assign(note, { hidden: false, textContent: text }) : toast(text, "bad");
       if (!fail) pointAt(form, error, note);
@@ -123,8 +145,7 @@ const ui = (() => {
     if (confirmed) body.set("confirmed", "yes");
     let left = false; // the reader has gone on to another page meanwhile
     addEventListener("beforeunload", () => { left = true; }, { once: true });
-    const r = await fetch(form.getAttribute("action"), { method: "POST", body, headers: { "Futago-Form": "script" } })
-      .catch(() => { throw new Error(t("The manager did not respond.")); });
+    const r = await deliver(String(body), () => fetch(form.getAttribute("action"), { method: "POST", body, headers: { "Futago-Form": "script" } }));
     const next = new URL(r.headers.get("Futago-Form") ?? r.url, location);
     if (next.pathname === "/sign-in") throw Object.assign(new Error(), { status: 401 });
     if (!r.ok) {
@@ -141,8 +162,7 @@ const ui = (() => {
   }
   document.addEventListener("submit", (e) => {
     const changes = e.target.getAttribute("method") === "post" && e.target.elements.key && !e.submitter?.hasAttribute("formaction");
-    // A button may have a function asks, which resolves to whether the reader agrees.
-    if (changes && !e.defaultPrevented) send(e, async () => (await e.submitter?.asks?.() ?? true) && post(e.target, e.submitter));
+    if (changes && !e.defaultPrevented) send(e, () => post(e.target, e.submitter));
     if (e.defaultPrevented) return;
     if (e.target.method !== "dialog") ui.forgetEdits(e.target); // the browser sends it
     if (!ui.hasUnresolved(e.target)) return;
@@ -268,5 +288,5 @@ const ui = (() => {
   if (sessionStorage.getItem("flash")) toast(sessionStorage.getItem("flash"));
   sessionStorage.removeItem("flash");
 
-  return { h, setCookie, icon, colour, api, temporarily, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, signedOut, confirm, choose, inform, warnings, exactQuantity, formatSecond, byteSteps };
+  return { h, setCookie, icon, colour, api, temporarily, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, takesOver, signedOut, confirm, choose, inform, warnings, exactQuantity, formatSecond, byteSteps };
 })();

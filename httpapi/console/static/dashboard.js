@@ -6,8 +6,10 @@
     { name, writes } = root.dataset,
     path = `/api/v1/dashboards/${encodeURIComponent(name)}`;
   const fail = async (e) => ui.toast(await errorText(e.message), "bad");
-  let drawers = [];
+  let drawers = [],
+    saved = []; // the range of each panel
   async function show() {
+    range.mark(saved.map(range.current));
     for (const draw of drawers) await draw();
   }
   const range = metricPanel.timeRange(show);
@@ -20,21 +22,26 @@
       h("button", { className: "bare small no-print", title: t(label), ariaLabel: t(label), onclick }, content);
     document.getElementById("about-dashboard").textContent = dashboard.description ?? "";
     drawers = [];
+    saved = panels.map(metricPanel.rangeOf);
     root.replaceChildren(
       ...panels.map((p, i) => {
         const body = h("div", { className: "metric-panel" }),
           draw = metricPanel.create(body, 190, range.zoom),
           title = metricPanel.titleOf(p);
-        drawers.push(() => draw(p, range.current()));
+        const { also, range: length, until, ...fields } = p,
+          address = { ...fields, ...(p.on && { on: metricPanel.placesOf(p) }), ...saved[i] };
+        drawers.push(() => draw(p, range.current(saved[i])));
         return h(
           "section",
           { className: "panel" },
           h(
             "header",
             {},
-            h("h2", {}, h("a", { href: `/explore?${new URLSearchParams(p)}` }, title)),
+            h("h2", {}, h("a", { href: `/explore?${new URLSearchParams(address)}` }, title)),
             button("Edit", ui.icon("pencil"), () =>
-              location.assign(`/explore?${new URLSearchParams({ ...p, dashboard: name, panel: i, revision: etag })}`),
+              location.assign(
+                `/explore?${new URLSearchParams({ ...address, dashboard: name, panel: i, revision: etag })}`,
+              ),
             ),
             i > 0 && button("Move up", "↑", () => save(panels.toSpliced(i - 1, 2, p, panels[i - 1]))),
             button(
@@ -48,7 +55,6 @@
       }),
     );
     if (!panels.length) root.append(h("p", { className: "empty" }, t("This dashboard has no panels.")));
-    range.current();
     show();
   }
   if (writes)

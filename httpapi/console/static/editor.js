@@ -206,7 +206,7 @@
     $("save").onclick = () => {
       $("save").disabled = true;
       ui.api("PUT", path(unit.id), draft.unit, precondition).then(
-        () => leave(t("Saved {}.", unit.id), `/jobs/${unit.id}`),
+        (saved) => leave(ui.outcome(saved, t("Saved {}.", unit.id)), `/jobs/${unit.id}`),
         async (e) => {
           $("warnings").replaceChildren(note("bad", await explain(e)));
           $("save").disabled = false;
@@ -258,13 +258,14 @@
     changed();
   };
   $("review").onclick = review;
-  if (editing)
-    $("remove-unit").onclick = async () =>
-      (await ui.confirm(t("Remove {}?", editing))) &&
-      ui.api("DELETE", path(editing), null, precondition).then(
-        () => leave(t("Removed {}.", editing), "/jobs"),
-        async (e) => ui.toast(await explain(e), "bad"),
-      );
+  // The question names all that goes with the unit, so the removal is forced.
+  async function remove() {
+    const request = ["DELETE", `${path(editing)}?force=true`, null, precondition];
+    if (!(await ui.confirm(t("Remove {}?", editing), await ui.allConsequences(await ui.dryRun(...request))))) return;
+    await ui.api(...request);
+    leave(t("Removed {}.", editing), "/jobs");
+  }
+  if (editing) $("remove-unit").onclick = () => remove().catch(async (e) => ui.toast(await explain(e), "bad"));
   $("editor").hidden = $("review").disabled = false;
   showForm(find(query.get("job")) ?? unit, !editing && "id");
   await check();

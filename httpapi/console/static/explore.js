@@ -7,7 +7,11 @@
     query = new URLSearchParams(location.search);
   let panel = {},
     promQL = query.has("query");
-  const range = metricPanel.timeRange(() => draw(panel, range.current())),
+  function show() {
+    range.mark([range.current()]);
+    draw(panel, range.current());
+  }
+  const range = metricPanel.timeRange(show),
     draw = metricPanel.create($("result"), 300, range.zoom);
 
   function apply() {
@@ -39,10 +43,16 @@
   };
   ui.submits(form, () => apply()).onchange = () => apply();
 
+  // dashboardNamed resolves to the dashboard with a name. A new one keeps a text that is no valid name as its description.
+  async function dashboardNamed(text) {
+    if (ui.isName(text)) return { name: text };
+    const known = (await ui.api("GET", "/api/v1/dashboards")).reply.find((d) => d.description === text);
+    return known ?? { name: await ui.freeName(ui.latinSlug(text) || "dashboard", "dashboards"), description: text };
+  }
   async function pin({ dashboard, caption }) {
-    const name = dashboard.value.trim(),
+    const { name, description } = await dashboardNamed(dashboard.value.trim()),
       path = `/api/v1/dashboards/${encodeURIComponent(name)}`;
-    const { reply = { name }, etag } = await ui.api("GET", path).catch((e) => {
+    const { reply = { name, description }, etag } = await ui.api("GET", path).catch((e) => {
       if (e.status !== 404) throw e;
       return {};
     });
@@ -50,7 +60,8 @@
       panels = (reply.panels ??= []);
     panels.splice(replaces ? query.get("panel") : panels.length, 1, {
       ...panel,
-      ...(panel.metric && places().length > 1 && { metric: undefined, on: undefined, query: asQuery() }), // a panel names one place
+      ...(panel.metric && { on: places()[0], also: places().length > 1 ? places().slice(1) : undefined }),
+      ...metricPanel.stored(range.current()),
       title: caption.value.trim() || undefined,
     });
     await ui.api(

@@ -1,6 +1,6 @@
 "use strict";
 // buildForm turns a field of package forms into controls. What was not edited keeps its value exactly.
-// It returns the element, a reader of the value, and the fields by path as of the last read.
+// It returns the element, a reader of the value, the fields by path as of the last read, and the keys that it keeps unshown.
 // buildForm.parse and buildForm.display convert between a value and its text.
 const buildForm = (() => {
   const { h } = ui;
@@ -259,6 +259,8 @@ const buildForm = (() => {
       variants = all.filter((x) => x.variant),
       main = h("div"),
       more = h("div");
+    for (const x of (f.fields ?? []).filter((x) => x.hidden && x.key !== "revision"))
+      if (value[x.key] !== undefined) context.unshown.add(x.key);
     const kind = variants.length ? variant(variants, value, context) : null;
     if (variants.some((x) => x.metrics)) context = { ...context, metrics: () => kind.chosen()?.metrics ?? [] };
     if (kind) {
@@ -377,7 +379,7 @@ const buildForm = (() => {
   }
 
   function build(spec, initial) {
-    const context = { fields: new Map(), errors: [], metrics: () => [] },
+    const context = { fields: new Map(), errors: [], unshown: new Set(), metrics: () => [] },
       root = field({ type: "object", ...spec, bare: true }, initial, context);
     // A draft may lack required fields.
     function read(draft) {
@@ -388,7 +390,7 @@ const buildForm = (() => {
       if (errors.length) throw Object.assign(new Error(), { errors, own: true });
       return value;
     }
-    return { element: root.element, fields: context.fields, read };
+    return { element: root.element, fields: context.fields, unshown: [...context.unshown], read };
   }
   return Object.assign(build, { parse, display });
 })();

@@ -4,7 +4,8 @@ const formPage = (() => {
   const { h } = ui,
     root = document.getElementById("form"),
     outcome = h("div", { id: "outcome", role: "status" }),
-    warnings = [];
+    warnings = [],
+    effects = []; // of the current action's changes
   const page = {
     root,
     outcome,
@@ -17,6 +18,7 @@ const formPage = (() => {
   page.call = async (method, path, body, headers) => {
     const result = await ui.api(method, `/api/v1/${path}`, body, headers);
     if (result.warning) warnings.push(...ui.warnings(result.warning));
+    if (result.effect && !path.includes("dry_run=true")) effects.push(result.effect);
     return result;
   };
   page.get = async (path) => (await page.call("GET", path)).reply;
@@ -27,32 +29,18 @@ const formPage = (() => {
     });
   page.fieldError = (field, ...text) =>
     Object.assign(new Error(), { errors: [{ field, message: t(...text) }], own: true });
-  page.isName = (name) => /^[A-Za-z0-9][\w.@-]{0,63}$/.test(name ?? "");
   page.checkName = (key, name) => {
-    if (!page.isName(name))
-      throw page.fieldError(key, "Use up to 64 ASCII letters, digits and . _ @ -, without spaces.");
+    if (!ui.isName(name)) throw page.fieldError(key, "Use up to 64 ASCII letters, digits and . _ @ -, without spaces.");
   };
-  page.slug = (text) =>
-    text
-      .replace(/(%..|[^A-Za-z0-9.])+/g, "-")
-      .slice(0, 64)
-      .replace(/^\W+|\W+$/g, "");
-  // latinSlug returns a valid name for a text in Latin letters, and "" for any other.
-  page.latinSlug = (text) => {
-    const latin = text.normalize("NFKD").replace(/\p{M}/gu, "");
-    return /^[ -~]+$/.test(latin) ? page.slug(latin).toLowerCase() : "";
+  // asCron turns a time of day into the schedule that is due then every day, and leaves any other text.
+  page.asCron = (text) => {
+    const folded = text.normalize("NFKC").trim(),
+      [daily, hour, minute] = /^(\d\d?):(\d\d)$/.exec(folded) ?? [];
+    return daily ? `${Number(minute)} ${Number(hour)} * * *` : folded;
   };
-  // freeName returns a name that no object of these kinds has, with a number at its end if necessary.
-  page.freeName = async (wanted, ...plurals) => {
-    for (let n = 1, name = wanted; n <= 100; name = `${wanted.slice(0, 60)}-${++n}`) {
-      const owners = await Promise.all(plurals.map((plural) => page.find(plural, name)));
-      if (!owners.some(Boolean)) return name;
-    }
-    return `${wanted.slice(0, 54)}-${Date.now().toString(36)}`;
-  };
-  page.create = (plural, key, value, field = key) =>
-    page.call("PUT", page.pathOf(plural, value[key]), value, { "If-None-Match": "*" }).catch((e) => {
-      throw e.status === 412 ? page.fieldError(field, "{} exists already. Choose another name.", value[key]) : e;
+  page.create = (plural, key, value, query = "") =>
+    page.call("PUT", page.pathOf(plural, value[key]) + query, value, { "If-None-Match": "*" }).catch((e) => {
+      throw e.status === 412 ? page.fieldError(key, "{} exists already. Choose another name.", value[key]) : e;
     });
 
   // The API words some errors for programmers, or for the command line.
@@ -191,7 +179,7 @@ const formPage = (() => {
     for (const e of root.querySelectorAll("p.warn")) e.remove();
     for (const e of root.querySelectorAll("[aria-invalid]")) e.ariaInvalid = null;
     root.ariaBusy = true;
-    warnings.length = 0;
+    warnings.length = effects.length = 0;
     page.report(h("span", { className: "is busy" }, t("Working…")));
     try {
       await ui.resolveTyped(root);
@@ -227,6 +215,7 @@ const formPage = (() => {
 
   // done leaves the page, unless there are warnings to read first.
   page.done = async (message, next) => {
+    if (effects.length && effects.every((effect) => effect === "unchanged")) message = t("Nothing changed.");
     if (warnings.length) {
       page.report(
         page.note("good", message),
@@ -249,6 +238,7 @@ const formPage = (() => {
       } catch (e) {
         await page.fail(e);
         if ([403, 404, 422].includes(e.status)) return;
+        if (e.status === 401) await new Promise((resume) => addEventListener("focus", resume, { once: true }));
       }
       await new Promise((resume) =>
         setTimeout(resume, Math.min(15000, Math.max(1000, 5 * (performance.now() - began)))),

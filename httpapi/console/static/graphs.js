@@ -349,6 +349,7 @@
     for (const u of plots) u.setSize({ width: u.root.parentNode.clientWidth - 16, height });
   });
   setInterval(() => {
+    if (ui.isSignedOut()) return;
     if (!document.hidden && !location.search.includes("from=") && !root.matches(":hover, :has(:focus-visible)")) load();
   }, 15000);
   load();

@@ -19,8 +19,7 @@
   }
 
   async function pause(name) {
-    await ui.api("PATCH", triggerPath(name), { disabled: true });
-    ui.toast(t("Paused {}.", name));
+    ui.toast(ui.outcome(await ui.api("PATCH", triggerPath(name), { disabled: true }), t("Paused {}.", name)));
     ui.refresh();
   }
 
@@ -69,29 +68,6 @@
     ui.refresh();
   });
 
-  // plannedSteps resolves to what a start with the form's values would run where, as the unit's page words it.
-  async function plannedSteps(form) {
-    const most = 12,
-      values = [...new FormData(form)].filter(([name]) => !/^(key$|next$|at$|secret\.)/.test(name));
-    const reply = await fetch(`${form.getAttribute("action")}?${new URLSearchParams(values)}`).catch(() => {
-      throw new Error(t("The manager did not respond."));
-    });
-    const plan = new DOMParser().parseFromString(await reply.text(), "text/html").getElementById("plan");
-    const steps = [...(plan?.querySelectorAll("tbody tr:not(.off)") ?? [])]
-      .map((row) => [...row.cells].slice(1, 4).map((cell) => cell.textContent.trim()))
-      .filter(([, nodes, what]) => nodes || what)
-      .map(([job, nodes, what]) => (nodes ? t("{} on {}: {}", job, nodes, what) : `${job}: ${what}`));
-    return [
-      plan?.querySelector(".note")?.textContent,
-      ...steps.slice(0, most),
-      steps.length > most && t("{} more are not shown.", steps.length - most),
-    ].filter(Boolean);
-  }
-
-  const start = $("start");
-  if (start)
-    start.asks = async () => ui.confirm(t("Start {} now?", start.dataset.unit), await plannedSteps(start.form));
-
   main.addEventListener("click", (event) => {
     const data = event.target.closest("button")?.dataset ?? {},
       link = event.target.closest("#session a[href^='?job=']");
@@ -126,6 +102,7 @@
     const say = (look, text) => Object.assign(status, { className: `is ${look}`, textContent: t(text) });
     (function connect() {
       if (!figure.isConnected) return;
+      if (ui.isSignedOut()) return void setTimeout(connect, 2000);
       const source = new EventSource(
         `/api/v1/runs/${encodeURIComponent(figure.dataset.run)}/output?${new URLSearchParams(place)}`,
       );

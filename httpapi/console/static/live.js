@@ -48,6 +48,8 @@
       if (!old.dataset) return true;
       if (old.id && ("static" in old.dataset || (old.dataset.load && old.dataset.load === fresh.dataset.load)))
         return false;
+      const followedAll = "shortened" in (fresh.dataset ?? {}) && old.querySelector(":scope > [data-run]");
+      if (followedAll) return false; // the stored output has only its end
       if (old.matches("details")) old.open === old.was ? (old.was = fresh.open) : (fresh.open = old.open);
       return !old.matches("dialog[open], select:focus, :popover-open");
     },
@@ -262,6 +264,7 @@
   });
   remember(document);
   marks();
+  ui.isSignedOut = () => ended;
   ui.refresh = (what) => renewAll(what);
   setInterval(renewAll, 15000, "slow");
   if (streaming) return connect();

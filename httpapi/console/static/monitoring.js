@@ -20,7 +20,8 @@
 
   const updated = /^#updated-(\d+)$/.exec(location.hash)?.[1];
   if (updated) {
-    ui.toast(outcomeOf(sessionStorage.getItem("verb"), updated), updated === "0" ? "poor" : "good");
+    if (updated === "0") ui.toast(t("Nothing changed."), "poor");
+    else ui.toast(outcomeOf(sessionStorage.getItem("verb"), updated));
     history.replaceState(null, "", location.pathname + location.search);
   }
   $("#alert-form")?.addEventListener("click", ({ target: button }) => {
@@ -33,6 +34,9 @@
   });
   // In the list of alerts, j and k move between the rows, and a acknowledges the current one.
   async function acknowledge(row) {
+    const { owner } = row.dataset,
+      handling = row.querySelector(".handling").textContent.trim();
+    if (owner && !(await ui.confirm(t("Take this alert over from {}?", owner), [handling]))) return;
     const operation = {
       action: "acknowledge",
       ids: [Number(row.id.replace("alert-row-", ""))],
@@ -117,27 +121,18 @@
     await ui.api("PATCH", objectPath("nodes", id), { addresses: [address, ...node.addresses.slice(1)] });
     ui.toast(t("Node {} now has the address {}.", id, address));
   }
-  // removeCalendar leaves one that something else uses, or that the role may not remove.
-  const removeCalendar = (name) =>
-    ui.api("DELETE", objectPath("calendars", name)).catch((e) => {
-      if (e.status !== 409 && e.status !== 403) throw e;
-    });
   document.addEventListener("click", async ({ target }) => {
     const button = target.closest("[data-test], [data-end-silence], [data-accept], [data-address]");
     if (!button) return;
-    const { test, node, endSilence, calendar, accept, address } = button.dataset;
+    const { test, node, endSilence, accept, address } = button.dataset;
     button.disabled = true;
     try {
       if (test) await testMonitor(test, node);
       if (accept) await acceptDevice(accept);
       if (address) await useAddress(node, address);
-      if (endSilence) {
-        await ui.api("DELETE", objectPath("silences", endSilence));
-        if (calendar) await removeCalendar(calendar);
-        ui.toast(t("Ended the silence {}.", endSilence));
-      }
+      if (endSilence) ui.toast(await ui.endSilence(endSilence));
     } catch (e) {
-      ui.toast(e.message, "bad");
+      ui.toast(await errorText(e.message), "bad");
     }
     ui.refresh();
   });
@@ -178,22 +173,6 @@
     const description = `${ticked.map((box) => box.parentNode.textContent.trim()).join(", ")} ${opens}–${closes} (${time_zone})`;
     return { description, time_zone, rules: [{ days: ticked.map((box) => box.value), hours: [`${opens}-${end}`] }] };
   }
-  // silenceWeekly stores a calendar and a silence of one name, or neither.
-  async function silenceWeekly(f, selector) {
-    const name = `weekly-${crypto.randomUUID().slice(0, 8)}`,
-      calendar = { name, ...weeklyCalendar(f) },
-      isNew = { "If-None-Match": "*" };
-    await ui.api("PUT", objectPath("calendars", name), calendar, isNew);
-    const comment = [calendar.description, f.comment.value].filter(Boolean).join(": ");
-    const all = !Object.values(selector).some((x) => x && Object.keys(x).length) || undefined;
-    const { warning } = await ui
-      .api("PUT", objectPath("silences", name), { name, ...selector, all, comment, calendar: name }, isNew)
-      .catch(async (e) => {
-        await removeCalendar(name);
-        throw e;
-      });
-    return [t("Silenced every week: {}.", calendar.description), warning];
-  }
   // selection has the nodes that were selected in their list, if they are too many for the form's field.
   const selection = new URLSearchParams(location.search).has("selection")
     ? JSON.parse(sessionStorage.getItem("selection"))
@@ -205,16 +184,37 @@
       name: `${whole.name}-${i + 1}`,
       on: whole.on.slice(i * maxNamed, (i + 1) * maxNamed),
     }));
-  async function silenceOnce(f, selector) {
+  const isNew = { "If-None-Match": "*" },
+    suffix = crypto.randomUUID().slice(0, 8); // the same when the form is sent again
+  const silencedFor = (from, until) => t("Silenced from {} to {}.", ui.formatTime(from), ui.formatTime(until));
+
+  // Each of these returns a draft: the request that stores the form's silence, and what is said afterwards.
+  function draftOnce(f, selector) {
     const [from, until] = period(f),
-      name = `silence-${ui.formatTime(from).replace(/\D/g, "").slice(0, 8)}-${crypto.randomUUID().slice(0, 4)}`;
+      name = `silence-${ui.formatTime(from).replace(/\D/g, "").slice(0, 8)}-${suffix.slice(0, 4)}`;
     const body = { name, ...selector, comment: f.comment.value, from: f.from.value.trim() ? from : undefined, until };
-    const { warning } = await ui.temporarily(body, (s) =>
-      selection
-        ? ui.api("POST", "/api/v1/silences", divide(s))
-        : ui.api("PUT", objectPath("silences", name), s, { "If-None-Match": "*" }),
-    );
-    return [t("Silenced from {} to {}.", ui.formatTime(from), ui.formatTime(until)), warning];
+    const send = (how) =>
+      ui.temporarily(body, (s) =>
+        selection ? how("POST", "/api/v1/silences", divide(s)) : how("PUT", objectPath("silences", name), s, isNew),
+      );
+    return { send, said: silencedFor(from, until) };
+  }
+  // A weekly silence needs a calendar of its name, which its dry run assumes.
+  function draftWeekly(f, selector) {
+    const name = `weekly-${suffix}`,
+      calendar = { name, ...weeklyCalendar(f) },
+      comment = [calendar.description, f.comment.value].filter(Boolean).join(": ");
+    const body = { name, ...selector, comment, calendar: name },
+      path = objectPath("silences", name);
+    async function send(how) {
+      if (how === ui.dryRun) return how("PUT", `${path}?assume=calendar:${name}`, body, isNew);
+      await ui.api("PUT", objectPath("calendars", name), calendar);
+      return how("PUT", path, body, isNew).catch(async (e) => {
+        await ui.removeOwnCalendar(body);
+        throw e;
+      });
+    }
+    return { send, said: t("Silenced every week: {}.", calendar.description) };
   }
   // edited is the stored silence that the form changes, with its revision and the fields as they were filled in.
   let edited;
@@ -235,23 +235,65 @@
     previewSilence();
   }
 
-  // saveSilence keeps what the form does not show, and what was not edited.
-  async function saveSilence(f, selector) {
+  // draftEdit has only the fields that were edited.
+  function draftEdit(f, selector) {
     const { stored, etag, shown } = edited,
       [from, until] = period(f),
-      body = { ...stored, on: selector.on, alerts: selector.alerts, comment: f.comment.value };
-    if (f.priority.value !== shown.priority) body.priorities = selector.priorities;
-    if (f.from.value !== shown.from) body.from = f.from.value.trim() ? from : undefined;
-    if (f.until.value !== shown.until) body.until = until;
-    for (const list of ["on", "alerts", "priorities"]) if (!body[list]?.length) delete body[list];
-    const { warning } = await ui.api("PUT", objectPath("silences", stored.name), body, { "If-Match": etag });
-    return [t("Silenced from {} to {}.", ui.formatTime(from), ui.formatTime(until)), warning];
+      listOrNull = (list) => (list.length ? list : null);
+    const fields = {
+      on: { on: listOrNull(selector.on) },
+      name: { alerts: listOrNull(selector.alerts) },
+      priority: { priorities: listOrNull(selector.priorities) },
+      from: { from: f.from.value.trim() ? from : null },
+      until: { until },
+      comment: { comment: f.comment.value || null },
+    };
+    const changes = Object.entries(fields).filter(([field]) => f[field].value !== shown[field]),
+      patch = Object.assign({}, ...changes.map(([, change]) => change));
+    const send = (how) => how("PATCH", objectPath("silences", stored.name), patch, { "If-Match": etag });
+    return { send, said: silencedFor(from, until) };
   }
 
+  // draftOf resolves to the draft of the form as it is now.
+  async function draftOf(f) {
+    const query = new URLSearchParams({ kinds: f.on.dataset.pick, q: f.on.value, many: "" });
+    const picked = selection
+      ? { ids: selection }
+      : f.on.value.trim() && (await ui.api("GET", `/part/picked?${query}`, null, { "Futago-Part": "picked" })).reply;
+    if (picked.problem) throw fieldError("on", picked.problem);
+    const on = picked.ids ?? [],
+      alerts = f.name.value.split(/[\s,]+/).filter(Boolean);
+    const namedNone = edited && !edited.shown.on && !edited.shown.name; // it selects by other fields
+    if (!on.length && !alerts.length && !namedNone)
+      throw fieldError("on", t("Choose a node, a scope or an alert name."));
+    const draft = edited ? draftEdit : f.repeat?.value ? draftWeekly : draftOnce;
+    return draft(f, { on, alerts, priorities: [f.priority.value].filter(Boolean) });
+  }
+
+  // showCovered lists the open alerts that the result of the form's dry run would withhold.
+  let previews = 0;
+  async function showCovered(f) {
+    const turn = ++previews,
+      shown = ui.h("div");
+    await new Promise((resume) => setTimeout(resume, 200)); // the reader may still be typing
+    if (turn !== previews) return;
+    try {
+      if (edited || f.on.value.trim() || f.name.value.trim()) {
+        const { result } = await (await draftOf(f)).send(ui.dryRun),
+          query = new URLSearchParams({ draft: JSON.stringify(result) });
+        const r = await fetch(`/silences?${query}`, { headers: { "Futago-Part": "preview" } });
+        if (!r.ok) throw new Error(t("not available"));
+        shown.innerHTML = await r.text();
+        ui.localTimes(shown);
+      }
+    } catch (e) {
+      shown.append(ui.h("p", { className: "note poor" }, await errorText(e.message)));
+    }
+    if (turn === previews) $("#preview").replaceChildren(shown);
+  }
   function previewSilence() {
     const f = silence.elements,
-      fields = { on: f.on.value, name: f.name.value, priority: f.priority.value },
-      query = `?${new URLSearchParams({ ...(edited && { edit: edited.stored.name }), ...fields })}`;
+      fields = { on: f.on.value, name: f.name.value, priority: f.priority.value };
     const weekly = Boolean(f.repeat?.value);
     for (const e of silence.querySelectorAll(".once, .weekly")) e.hidden = e.matches(".weekly") !== weekly;
     try {
@@ -259,9 +301,13 @@
     } catch (e) {
       f.period.value = e.message;
     }
-    if (selection || query === location.search) return;
-    history.replaceState(null, "", query);
-    ui.refresh();
+    if (selection) return;
+    history.replaceState(
+      null,
+      "",
+      `?${new URLSearchParams({ ...(edited && { edit: edited.stored.name }), ...fields })}`,
+    );
+    showCovered(f);
   }
   const silence = $("#silence-form");
   if (silence && selection) {
@@ -273,20 +319,9 @@
     editSilence(silence.dataset.edit).catch(async (e) => ui.toast(await errorText(e.message), "bad"));
   else if (silence) previewSilence();
   ui.submits(silence, async (f) => {
-    if (!selection) await ui.resolveNodes(f.on); // its text may come from the page's address
-    if (f.on.nodeProblem) throw fieldError("on", f.on.nodeProblem);
-    const on = selection ?? f.on.value.split(/[\s,]+/).filter(Boolean),
-      alerts = f.name.value.split(/[\s,]+/).filter(Boolean);
-    const namedNone = edited && !edited.shown.on && !edited.shown.name; // it selects by other fields
-    if (!on.length && !alerts.length && !namedNone)
-      throw fieldError("on", t("Choose a node, a scope or an alert name."));
-    const store = edited ? saveSilence : f.repeat?.value ? silenceWeekly : silenceOnce;
-    const said = await store(f, {
-      on,
-      alerts,
-      priorities: [f.priority.value].filter(Boolean),
-    });
-    ui.flash(said.filter(Boolean).join(" "));
+    const { send, said } = await draftOf(f),
+      report = await send(ui.report);
+    ui.flash([ui.outcome(report, said), ...(await ui.allConsequences(report))].join(" "));
     location.assign("/silences");
   });
 
@@ -295,14 +330,29 @@
     ui.flash(text);
     location.reload();
   };
-  // patchEach changes the same fields of several objects, all or none.
-  const patchEach = (plural, names, patch) =>
-    ui.api("PATCH", `/api/v1/${plural}`, Object.fromEntries(names.map((name) => [name, patch])));
+  // patchEach returns the request that changes the same fields of several objects, all or none.
+  const patchEach = (plural, names, patch) => [
+    "PATCH",
+    `/api/v1/${plural}`,
+    Object.fromEntries(names.map((name) => [name, patch])),
+  ];
+  // changeEach sends that request, and reports how many it has changed. It asks first if its dry run ends something.
+  async function changeEach(plural, request, question, said) {
+    const planned = await ui.dryRun(...request),
+      { ends } = await ui.consequences(planned);
+    if (ends.length && !(await ui.confirm(question(ui.countChanged(plural, planned, planned)), ends))) return;
+    const report = await ui.report(...request);
+    done(ui.outcome(report, said(ui.countChanged(plural, report, planned))));
+  }
 
   ui.submits($("#monitor-form"), async (_, verb) => {
-    const names = await selected($("#monitor-form"));
-    await patchEach("monitors", names, { disabled: verb === "disable" });
-    done(verb === "disable" ? t("Monitors paused: {}", names.length) : t("Monitors resumed: {}", names.length));
+    const disabled = verb === "disable";
+    await changeEach(
+      "monitors",
+      patchEach("monitors", await selected($("#monitor-form")), { disabled }),
+      (count) => t("Change the selected monitors ({})?", count),
+      (count) => (disabled ? t("Monitors paused: {}", count) : t("Monitors resumed: {}", count)),
+    );
   });
 
   // describeSilence names a silence with what it covers.
@@ -324,7 +374,7 @@
         throw i ? new Error(`${t("Silences ended: {}", i)} / ${names.length}. ${e.message}`) : e;
       });
     }
-    for (const { name, calendar } of chosen) if (calendar === name) await removeCalendar(name);
+    for (const ended of chosen) await ui.removeOwnCalendar(ended);
     done(t("Silences ended: {}", names.length));
   });
 
@@ -333,23 +383,40 @@
     const ids = await selected(nodes);
     if (await removeNodes(ids)) done(t("Nodes removed: {}", ids.length));
   }
-  ui.submits($("#edit-nodes form"), async (f) => {
-    const ids = await selected(nodes),
-      variable = f.variable.value.trim(),
+  async function bulkEditOf(f) {
+    const variable = f.variable.value.trim(),
       credentials = f.credentials.value.split(/[\s,]+/).filter(Boolean);
+    if (f.value.value && !variable) throw fieldError("variable", t("Name the variable that gets this value."));
     const patch = {};
     if (f.platform.value) patch.platform = f.platform.value;
     if (f.unmanaged.value) patch.unmanaged = f.unmanaged.value === "true";
     if (credentials.length) patch.credentials = credentials;
     if (variable) patch.variables = { [variable]: f.value.value || null };
-    await patchEach("nodes", ids, patch);
-    done(t("Nodes updated: {}", ids.length));
+    return patchEach("nodes", await selected(nodes), patch);
+  }
+  const bulkEdit = ui.submits($("#edit-nodes form"), async (f) =>
+    changeEach(
+      "nodes",
+      await bulkEditOf(f),
+      (count) => t("Change the selected nodes ({})?", count),
+      (count) => t("Nodes updated: {}", count),
+    ),
+  );
+  bulkEdit?.addEventListener("change", async () => {
+    const turn = ++previews,
+      f = bulkEdit.elements;
+    const planned = await bulkEditOf(f)
+      .then((request) => ui.dryRun(...request))
+      .catch(() => null); // saving reports the error at its field
+    if (turn !== previews) return;
+    f.preview.value = planned ? t("Nodes that this changes: {}", ui.countChanged("nodes", planned, planned)) : "";
   });
   ui.submits(nodes, async (f, verb) => {
     if (verb === "remove") return removeSelected();
     const query = new URLSearchParams(location.search),
       wholeScope = f.all.checked && !f.except && !query.get("search") && !query.get("state");
-    const ids = wholeScope ? [nodes.dataset.scope] : await selected(nodes);
+    // A template or silence of the scope would also cover the nodes that join it later.
+    const ids = wholeScope && verb === "compare" ? [nodes.dataset.scope] : await selected(nodes);
     const many = ids.length > maxNamed;
     if (verb === "template" || (verb === "silence" && many)) {
       sessionStorage.setItem("selection", JSON.stringify(ids)); // an address has no room for thousands
@@ -359,11 +426,14 @@
     location.assign(verb === "silence" ? `/silences?on=${ids}` : `/explore?on=${ids.join(", ")}&top=${maxNamed}`);
   });
   ui.submits($("#to-scope form"), async (f) => {
-    const id = f.scope.value.trim(),
+    const typed = f.scope.value.trim(),
+      { id, name } = await ui.scopeNamed(typed),
       ids = await selected(nodes);
-    const { reply } = await ui.api("PATCH", `${objectPath("scopes", id)}?create=true`, { add_nodes: ids });
-    const joined = reply.differences.find((d) => d.id === id)?.fields?.find((x) => x.field === "nodes")?.new;
-    done(t("Nodes added to {}: {}", id, joined?.split(" ").length ?? 0));
+    const result = await ui.api("PATCH", `${objectPath("scopes", id)}?create=true`, { name, add_nodes: ids });
+    const joined = result.reply.differences?.find((d) => d.id === id)?.fields?.find((x) => x.field === "nodes")?.new;
+    done(
+      ui.outcome(result, joined ? t("Nodes added to {}: {}", typed, joined.split(" ").length) : t("Saved {}.", typed)),
+    );
   });
 
   ui.submits($("#from-scope form"), async (f) => {
@@ -373,8 +443,7 @@
     const members = ((await ui.api("GET", path)).reply.nodes ?? []).filter((node) => ids.has(node));
     if (!members.length)
       throw fieldError("scope", t("Scope {} lists none of these nodes. They may be in a scope below it.", id));
-    const { warning } = await ui.api("PATCH", `${path}?dry_run=true`, { drop_nodes: members });
-    const ends = warning ? await Promise.all(ui.warnings(warning).map((w) => errorText(w))) : [];
+    const ends = await ui.allConsequences(await ui.dryRun("PATCH", path, { drop_nodes: members }));
     if (ends.length && !(await ui.confirm(t("Remove the selected nodes ({}) from {}?", members.length, id), ends)))
       return;
     await ui.api("PATCH", path, { drop_nodes: members });

@@ -44,37 +44,20 @@ const removeNodes = (() => {
     return !ofOwnValues && !["nodes", "scopes", "displays"].includes(kind);
   }
 
-  // isInOwnScope reports whether a node is in a scope that no template has made.
-  async function isInOwnScope(node) {
-    const applied = await read(`template-uses?${new URLSearchParams({ node: node.id })}`);
-    return Boolean(node.scopes?.some((scope) => !applied.some((use) => use.on === scope)));
-  }
-
-  // describe resolves to the sentences of the question, from the report of a dry run. node is set if there is only one.
-  async function describe(ids, node, { changes, warnings = [], losses = [] }) {
-    const [agents, displays] = await Promise.all([read("agents"), read("displays")]);
+  // describe resolves to the sentences of the question, from the report of a dry run.
+  async function describe(ids, report) {
+    const { changes, ends: endings = [] } = report,
+      [agents, displays] = await Promise.all([read("agents"), read("displays")]);
+    const { ends, notes } = await ui.consequences(report);
     const removed = new Set(ids),
       one = ids.length === 1;
     const idle = agents.filter((a) => a.may_serve?.length && a.may_serve.every((id) => removed.has(id)));
     const pages = displays.filter((page) => changes.some((c) => c.kind === "displays" && c.name === page.name));
     const settings = [...new Set(changes.filter(isSetting).map((c) => c.name))];
-    const endsMore = losses.some((loss) => loss.kind !== "history"); // the sentences below cover the history
-    const needsDetails = !node || endsMore || settings.length > 0 || (await isInOwnScope(node));
-    const general = one
-      ? [
-          t("Its checks stop, and their alerts close."),
-          t(
-            "Its history stays. A new site or host with the ID {} continues it, with its outages and availability.",
-            ids[0],
-          ),
-        ]
-      : [
-          listed(ids),
-          t("Their checks stop, and their alerts close."),
-          t("Their history stays. A new site or host with one of these IDs continues it."),
-        ];
     return [
-      ...general,
+      !one && listed(ids),
+      one ? t("Its checks stop, and their alerts close.") : t("Their checks stop, and their alerts close."),
+      ...ends.filter((_, i) => endings[i].kind !== "agent" || !idle.length), // the advice below has the agents' names
       ...pages.map((page) =>
         withLink(one ? t("It is taken off this status page:") : t("They are taken off this status page:"), page),
       ),
@@ -83,16 +66,25 @@ const removeNodes = (() => {
         (one
           ? t("Settings that name it are changed, or removed if they serve nothing else: {}", listed(settings))
           : t("Settings that name them are changed, or removed if they serve nothing else: {}", listed(settings))),
-      needsDetails &&
-        warnings.length > 0 &&
-        h(
-          "details",
-          { open: endsMore },
-          h("summary", {}, t("Each change")),
-          ...(await Promise.all(warnings.map(async (w) => h("p", {}, await errorText(w))))),
-        ),
+      notes.length > 0 &&
+        h("details", {}, h("summary", {}, t("Each change")), ...notes.map((text) => h("p", {}, text))),
     ].filter(Boolean);
   }
+
+  // usersOf resolves to the job units, triggers, pairs and roles that name the first of some nodes.
+  async function usersOf(ids) {
+    const most = 20,
+      links = await Promise.all(ids.slice(0, most).map((id) => read(`references?to=nodes/${encodeURIComponent(id)}`)));
+    const users = links.flat().filter(({ kind }) => kind in forms);
+    return [...new Map(users.map((user) => [`${user.kind}/${user.object}`, user])).values()];
+  }
+  const forms = {
+    "job unit": "/editor?unit=",
+    trigger: "/config?kind=triggers&name=",
+    pair: "/config?kind=pairs&name=",
+    role: "/config?kind=roles&name=",
+  };
+  const formOf = (kind, name) => forms[kind] + encodeURIComponent(name);
 
   // obstacles resolves to the reasons of a refusal. The API's own advice is for the command line.
   async function obstacles(ids, refusal) {
@@ -102,7 +94,12 @@ const removeNodes = (() => {
       .map((page) =>
         withLink(t("This page shows nothing else. Remove the page first, or have it show something else:"), page),
       );
-    return reasons.length ? reasons : [await errorText(refusal.detail), t("Change or remove those settings first.")];
+    if (reasons.length) return reasons;
+    const links = (await usersOf(ids)).flatMap(({ kind, object }) => [
+      " ",
+      h("a", { href: formOf(kind, object) }, object),
+    ]);
+    return [await errorText(refusal.detail), h("span", {}, t("Change or remove those settings first."), ...links)];
   }
 
   // It resolves to whether they were removed.
@@ -110,15 +107,12 @@ const removeNodes = (() => {
     const path = `/api/v1/nodes/${encodeURIComponent(ids[0])}`,
       node = ids.length === 1 ? (await ui.api("GET", path)).reply : undefined,
       name = node && (node.name || node.id);
-    const send = (query, headers) =>
-      name
-        ? ui.api("DELETE", path + query, undefined, headers)
-        : ui.api("POST", `/api/v1/repository/removals${query}`, ids, headers);
+    const request = name ? ["DELETE", path] : ["POST", "/api/v1/repository/removals", ids];
     try {
-      const { reply } = await send("?dry_run=true", { Accept: "application/vnd.futago.report+json" });
+      const report = await ui.dryRun(...request);
       const question = name ? t("Remove {}?", name) : t("Remove the selected nodes ({})?", ids.length);
-      if (!(await ui.confirm(question, await describe(ids, node, reply)))) return false;
-      await send("");
+      if (!(await ui.confirm(question, await describe(ids, report)))) return false;
+      await ui.api(...request);
     } catch (e) {
       if (e.status !== 409) throw e;
       const heading = name ? t("{} cannot be removed yet", name) : t("The selected nodes cannot be removed yet");

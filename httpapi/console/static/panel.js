@@ -14,7 +14,19 @@ const metricPanel = (() => {
       "#6f74e0",
       "#8a94a3",
     ];
-  const titleOf = (p) => p.title || p.query || [p.metric, p.on].filter(Boolean).join(" · ");
+  const placesOf = (p) => [p.on, ...(p.also ?? [])].filter(Boolean).join(", ");
+  const titleOf = (p) => p.title || p.query || [p.metric, placesOf(p)].filter(Boolean).join(" · ");
+
+  // rangeOf returns the range that a panel was saved with, if any. stored returns the fields that save one.
+  function rangeOf({ range, until }) {
+    if (!range) return undefined;
+    const parts = [...range.matchAll(/([\d.]+)([hms])/g)],
+      seconds = parts.reduce((sum, [, n, unit]) => sum + n * { h: 3600, m: 60, s: 1 }[unit], 0),
+      to = Math.round(Date.parse(until) / 1000);
+    return until ? { from: to - seconds, to } : { seconds };
+  }
+  const stored = ({ seconds, from, to }) =>
+    seconds ? { range: `${seconds}s` } : { range: `${to - from}s`, until: new Date(to * 1000) };
 
   async function read(path, parameters) {
     const r = await fetch(`${path}?${new URLSearchParams(parameters)}`, { headers: { "Futago-Part": "data" } }).catch(
@@ -34,7 +46,7 @@ const metricPanel = (() => {
   async function ofMetric(p, range) {
     const data = await read("/explore/top", {
       metric: p.metric,
-      on: p.on ?? "",
+      on: placesOf(p),
       top: p.top ?? 10,
       lowest: Boolean(p.lowest),
       ...(range.from ? range : { range: `${range.seconds}s` }),
@@ -240,13 +252,17 @@ const metricPanel = (() => {
   function timeRange(show) {
     const buttons = document.getElementById("ranges"),
       query = () => new URLSearchParams(location.search);
-    function current() {
-      const q = query(),
-        range = q.has("from")
-          ? { from: Number(q.get("from")), to: Number(q.get("to")) }
-          : { seconds: Number(q.get("seconds")) || 6 * 3600 };
-      for (const button of buttons.children) button.ariaPressed = Number(button.value) === range.seconds;
-      return range;
+    // chosen is the reader's own choice, if there is one.
+    function chosen() {
+      const q = query();
+      if (q.has("from")) return { from: Number(q.get("from")), to: Number(q.get("to")) };
+      return Number(q.get("seconds")) ? { seconds: Number(q.get("seconds")) } : undefined;
+    }
+    const current = (saved) => chosen() ?? saved ?? { seconds: 6 * 3600 };
+    // mark presses the button of the range that all panels show.
+    function mark(ranges) {
+      for (const button of buttons.children)
+        button.ariaPressed = ranges.length > 0 && ranges.every((range) => Number(button.value) === range.seconds);
     }
     function update(values) {
       const q = query();
@@ -256,11 +272,12 @@ const metricPanel = (() => {
     }
     buttons.onclick = ({ target }) => target.value && update({ seconds: target.value, from: 0, to: 0 });
     setInterval(() => {
-      if (!document.hidden && current().seconds && !document.querySelector(".series :focus-visible")) show();
+      const isRead = !document.hidden && !ui.isSignedOut();
+      if (isRead && !query().has("from") && !document.querySelector(".series :focus-visible")) show();
     }, 30000);
     matchMedia("(prefers-color-scheme: dark)").onchange = show;
-    return { current, update, zoom: (from, to) => update({ from, to, seconds: 0 }) };
+    return { current, mark, update, zoom: (from, to) => update({ from, to, seconds: 0 }) };
   }
 
-  return { create, timeRange, titleOf };
+  return { create, timeRange, titleOf, placesOf, rangeOf, stored };
 })();

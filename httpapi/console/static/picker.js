@@ -70,6 +70,7 @@
           "div",
           { id: `suggestion-${i}`, role: "option", onclick: () => choose(s) },
           ui.h("b", {}, s.name),
+          s.mark && ui.h("i", { className: "is held" }, s.mark),
           ui.h("span", {}, s.detail),
           (s.noun || kinds.length > 1) && ui.h("small", {}, s.noun ?? t(nouns[s.kind] ?? s.kind)),
         ),

@@ -13,8 +13,7 @@
       recurs !== undefined && t("Its later periods are removed too."),
     ].filter(Boolean);
     if (others.length && !(await ui.confirm(t("End the silence {}?", name), others))) return;
-    await ui.api("DELETE", pathOf("silences", name));
-    return t("Ended the silence {}.", name);
+    return ui.endSilence(name);
   }
 
   async function resumeUses(node) {
@@ -40,11 +39,9 @@
   // pause asks first if that closes alerts.
   async function pause(name) {
     const path = pathOf("monitors", name),
-      { warning } = await ui.api("PATCH", `${path}?dry_run=true`, { disabled: true });
-    const ends = warning ? await Promise.all(ui.warnings(warning).map((w) => errorText(w))) : [];
+      ends = await ui.allConsequences(await ui.dryRun("PATCH", path, { disabled: true }));
     if (ends.length && !(await ui.confirm(t("Pause {}?", name), ends))) return;
-    await ui.api("PATCH", path, { disabled: true });
-    return t("Paused {}.", name);
+    return ui.outcome(await ui.api("PATCH", path, { disabled: true }), t("Paused {}.", name));
   }
 
   document.addEventListener("click", async ({ target }) => {

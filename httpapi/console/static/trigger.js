@@ -1,5 +1,5 @@
 "use strict";
-// The form of a trigger that has a schedule. Fields that it does not show are kept.
+// The form of a trigger that has a schedule. It sends only what was changed.
 (async () => {
   const { h } = ui,
     form = document.getElementById("trigger"),
@@ -51,6 +51,7 @@
   }
   async function preview() {
     for (const e of form.querySelectorAll("[data-for]")) e.hidden = !e.dataset.for.split(" ").includes(f.preset.value);
+    document.getElementById("short-months").hidden = f.preset.value !== "monthly" || f.day.value < 29;
     const turn = ++previews;
     let shown;
     try {
@@ -82,12 +83,29 @@
     if (turn === previews) starts.replaceChildren(shown);
   }
 
+  // busyRuleOf says what a start does under a trigger that has no rule of its own.
+  function busyRuleOf(unit) {
+    if (!unit) return t("As the unit says");
+    if (unit.alone)
+      return unit.if_busy === "wait" ? t("As the unit says: wait for it") : t("As the unit says: skip, with an alert");
+    return unit.parallel
+      ? t("As the unit says: start anyway")
+      : t("As the unit says: wait if every run counts, and otherwise skip");
+  }
+  const busyRules = {
+    "": {},
+    wait: { alone: true, if_busy: "wait" },
+    alone: { alone: true },
+    skip: { if_busy: "skip" },
+  };
+
   // A scheduled run has no one to answer the unit's questions, so the trigger does.
   async function showUnit() {
     const id = f.unit.value.trim();
     if (!named) f.name.value = id;
     const unit = id && (await ui.api("GET", `/api/v1/jobs/${encodeURIComponent(id)}`).catch(() => ({}))).reply;
     if (id !== f.unit.value.trim()) return;
+    f.busy.options[0].text = busyRuleOf(unit);
     document.getElementById("questions").replaceChildren(
       ...(unit?.variables ?? [])
         .filter((v) => v.ask)
@@ -113,28 +131,41 @@
     ui.flash(text);
     location.assign(`/jobs/${encodeURIComponent(unit)}`);
   };
-  async function save() {
+  function readTrigger() {
     const unit = f.unit.value.trim(),
       start = unit === stored.start.unit ? structuredClone(stored.start) : { unit };
     for (const input of form.querySelectorAll("#questions input"))
       if (input.value !== input.defaultValue)
         (start.variables ??= {})[input.name.slice("variable.".length)] = input.value || undefined;
-    const trigger = {
-      ...stored,
-      name: f.name.value.trim(),
-      start,
-      schedule: readSchedule(),
-      disabled: f.paused.checked,
-      alone: f.busy.value !== "",
-      if_busy: f.busy.value === "wait" ? "wait" : undefined,
-    };
-    const { warning } = await ui.api(
-      "PUT",
-      path(trigger.name),
-      trigger,
-      name ? { "If-Match": etag } : { "If-None-Match": "*" },
-    );
-    leave(`${t("Saved {}.", trigger.name)} ${warning ?? ""}`, unit);
+    const disabled = f.paused.checked || undefined;
+    return { name: f.name.value.trim(), start, schedule: readSchedule(), disabled, ...busyRules[f.busy.value] };
+  }
+  let opened; // the trigger as the form first read it
+  async function save() {
+    const trigger = readTrigger(),
+      patch = name && ui.patchOf(opened, trigger);
+    if (patch && "if_busy" in patch) patch.alone = trigger.alone ?? null; // one choice stands for both
+    const report = name
+      ? await ui.report("PATCH", path(name), patch, { "If-Match": etag })
+      : await ui.report("PUT", path(trigger.name), trigger, { "If-None-Match": "*" });
+    const said = [ui.outcome(report, t("Saved {}.", trigger.name)), ...(await ui.allConsequences(report))];
+    leave(said.join(" "), trigger.start.unit);
+  }
+  async function remove() {
+    const request = ["DELETE", path(name), null, { "If-Match": etag }];
+    if (!(await ui.confirm(t("Remove {}?", name), await ui.allConsequences(await ui.dryRun(...request))))) return;
+    await ui.api(...request);
+    leave(t("Removed {}.", name), stored.start.unit);
+  }
+  // showUnshown names the stored fields that the form lacks.
+  function showUnshown() {
+    const { name: _name, start, schedule, disabled, paused, alone, if_busy, revision, ...others } = stored,
+      { cron, every, from, calendar, time_zone, ...timing } = schedule,
+      asked = (variable) => f[`variable.${variable}`];
+    const keys = Object.keys({ ...others, ...timing, ...(start.job && { "start.job": true }) });
+    if (!Object.keys(start.variables ?? {}).every(asked)) keys.push("start.variables");
+    const textContent = t("More is under All fields: {}", keys.join(", "));
+    Object.assign(document.getElementById("unshown"), { hidden: !keys.length, textContent });
   }
 
   try {
@@ -149,20 +180,19 @@
   showSchedule(stored.schedule);
   f.unit.value = stored.start.unit;
   f.paused.checked = stored.disabled;
-  f.busy.value = stored.if_busy ?? (stored.alone ? "skip" : "");
+  f.busy.value = stored.if_busy ?? (stored.alone ? "alone" : "");
   f.unit.onchange = showUnit;
   f.name.oninput = () => {
     named = true;
   };
   document.getElementById("timing").addEventListener("input", preview, true);
   ui.submits(form, () => save(), fail);
-  if (name)
-    f.discard.onclick = async () =>
-      (await ui.confirm(t("Remove {}?", name))) &&
-      ui
-        .api("DELETE", path(name), null, { "If-Match": etag })
-        .then(() => leave(t("Removed {}.", name), stored.start.unit), fail);
+  if (name) f.discard.onclick = () => remove().catch(fail);
   await showUnit();
+  if (name) {
+    showUnshown();
+    opened = readTrigger();
+  }
   f.save.disabled = false;
   preview();
 })();

@@ -86,6 +86,7 @@ const uses = (() => {
         ([, text]) => text,
       );
     const isSite = (use) => site && use.template === "web-site"; // its Edit and Remove are in the heading
+    const hasValues = ({ values, defaults }) => Object.keys({ ...values, ...defaults }).length > 0;
     // A command reaches only the first entry of a use, and not those through further scopes.
     const isFirst = (use) => use === list.find((other) => other.template === use.template && other.use === use.use);
     const buttons = (use) =>
@@ -98,7 +99,7 @@ const uses = (() => {
           use.paused ? t("Resume") : t("Pause"),
         ),
         ...ui.menu(
-          !isSite(use) && h("a", { href: `/add/use?${query(node, use)}` }, t("Adjust these checks")),
+          !isSite(use) && hasValues(use) && h("a", { href: `/add/use?${query(node, use)}` }, t("Adjust these checks")),
           !(isSite(use) && removes) && h("button", { className: "danger", value: "drop" }, t("Stop these checks")),
         ),
       );

@@ -47,8 +47,9 @@ func alertRoutes(r routes) {
 	})
 	rest.Do(r, huma.Operation{
 		OperationID: "operate-alerts", Method: http.MethodPost, Path: path + "/operations", Tags: tags, Summary: "Acknowledge, comment on, silence or resolve alerts",
-		Description: "Alerts that have resolved meanwhile are skipped.",
+		Description: "Alerts that it would not change are skipped, and so are resolved ones. Those take a comment for an hour.",
 	}, rest.Operates("alerts"), func(ctx context.Context, alerts service.Alerts, in *rest.Body[alert.Operation]) error {
-		return alerts.OperateAlerts(rest.WithWarnings(ctx, r), r.Actor(ctx), in.Body)
+		_, err := alerts.OperateAlerts(rest.WithWarnings(ctx, r), r.Actor(ctx), in.Body)
+		return err
 	})
 }

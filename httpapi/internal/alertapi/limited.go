@@ -137,13 +137,13 @@ func forReading(r access.Reach) access.Reach {
 	return r
 }
 
-func (v limited) OperateAlerts(ctx context.Context, a service.Actor, op alert.Operation) error {
+func (v limited) OperateAlerts(ctx context.Context, a service.Actor, op alert.Operation) (changed int, _ error) {
 	if err := op.Validate(); err != nil {
-		return err
+		return 0, err
 	}
 	for _, id := range op.IDs {
 		if _, err := v.Alert(ctx, id); err != nil {
-			return err
+			return 0, err
 		}
 	}
 	return v.next.OperateAlerts(ctx, a, op)

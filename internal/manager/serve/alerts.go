@@ -64,6 +64,7 @@ func (s Alerts) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 	}
 	a.Protections, err = alert.Protections(ctx, replica.Records(), nodes, &a, s.Env.Now())
 	a.Labels = a.AllLabels(nodes)
+	a.NameAcknowledger()
 	if err == nil {
 		err = ledger.Ledger{Replica: replica}.NameOwedWork(ctx, &a)
 	}
@@ -71,7 +72,7 @@ func (s Alerts) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 }
 
 // OperateAlerts commits a request for the leader's engine and waits briefly for its effect.
-func (s Alerts) OperateAlerts(ctx context.Context, a service.Actor, op alert.Operation) error {
+func (s Alerts) OperateAlerts(ctx context.Context, a service.Actor, op alert.Operation) (changed int, _ error) {
 	if op.Action == alert.ActionResolve {
 		return s.resolve(ctx, a, op)
 	}
@@ -79,50 +80,58 @@ func (s Alerts) OperateAlerts(ctx context.Context, a service.Actor, op alert.Ope
 }
 
 // resolve ends the alerts that owe no work of which every run counts, and refuses the others.
-func (s Alerts) resolve(ctx context.Context, a service.Actor, op alert.Operation) error {
+func (s Alerts) resolve(ctx context.Context, a service.Actor, op alert.Operation) (changed int, _ error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
-		return err
+		return 0, err
 	}
 	if err := new(alert.Request{Operation: op}).Validate(); err != nil {
-		return err
+		return 0, err
 	}
 	owing, err := ledger.Ledger{Replica: replica}.OwingAlerts(ctx, op.IDs)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	op.IDs = slices.DeleteFunc(slices.Clone(op.IDs), func(id uint64) bool { return slices.Contains(owing, id) })
 	if len(op.IDs) > 0 {
-		err = s.requestOfAlerts(ctx, a, alert.Request{Operation: op})
+		changed, err = s.requestOfAlerts(ctx, a, alert.Request{Operation: op})
 	}
 	if err != nil || len(owing) == 0 {
-		return err
+		return changed, err
 	}
 	var ids []string
 	for _, id := range owing {
 		ids = append(ids, strconv.FormatUint(id, 10))
 	}
-	return inputfact.AlertsOweWork.Error(futago.CodeInvalid, human.Few(ids))
+	return changed, inputfact.AlertsOweWork.Error(futago.CodeInvalid, human.Few(ids))
 }
 
 // AcknowledgeByLink is OperateAlerts for the link in a message.
 func (s Alerts) AcknowledgeByLink(ctx context.Context, a service.Actor, id uint64, owner string) error {
-	return s.requestOfAlerts(ctx, a, alert.Request{Action: alert.ActionAck, IDs: []uint64{id}, Owner: owner, ByLink: true})
+	_, err := s.requestOfAlerts(ctx, a, alert.Request{Action: alert.ActionAck, IDs: []uint64{id}, Owner: owner, ByLink: true})
+	return err
 }
 
-func (s Alerts) requestOfAlerts(ctx context.Context, a service.Actor, req alert.Request) error {
+func (s Alerts) requestOfAlerts(ctx context.Context, a service.Actor, req alert.Request) (changed int, _ error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
-		return err
+		return 0, err
 	}
 	if err := req.Validate(); err != nil {
-		return err
+		return 0, err
 	}
 	req.ID, req.By, req.At = a.Proposal.String(), a.Name, s.Env.Now().UTC()
 	records := replica.Records()
-	targets, err := req.Targets(ctx, records)
+	targets, done, err := req.Targets(ctx, records)
+	if err == nil && req.Action == alert.ActionUnsilence {
+		targets, err = withOwnSilences(ctx, s, records, targets)
+	}
 	if err != nil || len(targets) == 0 {
-		return err
+		return done, err
+	}
+	req.IDs = nil
+	for i := range targets {
+		req.IDs = append(req.IDs, targets[i].ID)
 	}
 	var givenUp []work.UnfinishedWork
 	switch req.Action {
@@ -131,16 +140,14 @@ func (s Alerts) requestOfAlerts(ctx context.Context, a service.Actor, req alert.
 	case alert.ActionSilence:
 		err = silenceAlerts(ctx, s, a, &req, targets)
 	case alert.ActionUnsilence:
-		if err = checkOwnSilences(targets); err == nil {
-			err = endAlertSilences(ctx, s, a, records, targets)
-		}
+		err = endAlertSilences(ctx, s, a, records, targets)
 	}
 	if err != nil {
-		return err
+		return 0, err
 	}
 	err = s.WriteRecords(ctx, a, "alert requests", func(b *record.Batch) error { return alert.Requests.Put(b, req.DocName(), req) })
 	if err != nil {
-		return err
+		return 0, err
 	}
 	if len(givenUp) > 0 {
 		warning.Add(ctx, fact.Text(work.GivenUp(givenUp)))
@@ -154,7 +161,7 @@ func (s Alerts) requestOfAlerts(ctx context.Context, a service.Actor, req alert.
 		task.Sleep(wait, task.MinWait)
 	}
 	if req.Action == alert.ActionResolve { // only now, or the alerts would be notified first
-		return endAlertSilences(ctx, s, a, records, targets)
+		err = endAlertSilences(ctx, s, a, records, targets)
 	}
-	return nil
+	return done + len(targets), err
 }

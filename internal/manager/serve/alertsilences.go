@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
@@ -25,14 +26,24 @@ func silenceAlerts(ctx context.Context, s Alerts, a service.Actor, req *alert.Re
 	})
 }
 
-// checkOwnSilences refuses an alert that a wider silence withholds.
-func checkOwnSilences(targets []alert.Alert) error {
+// withOwnSilences returns the alerts that have a silence of their own. It refuses one that a wider silence withholds.
+func withOwnSilences(ctx context.Context, s Alerts, records record.Reader, targets []alert.Alert) ([]alert.Alert, error) {
 	for _, t := range targets {
 		if t.Silenced() && !t.HasOwnSilence() {
-			return futago.Errorf(futago.CodeConflict, "alert %d is withheld by %s, which is not its own", t.ID, t.Withheld).WithAction("end that silence in the list of silences")
+			return nil, futago.Errorf(futago.CodeConflict, "alert %d is withheld by %s, which is not its own", t.ID, t.Withheld).WithAction("end that silence in the list of silences")
 		}
 	}
-	return nil
+	all, err := alert.Silences.All(ctx, records)
+	now := s.Env.Now()
+	return slices.DeleteFunc(targets, func(t alert.Alert) bool {
+		return !slices.ContainsFunc(all, func(v alert.Silence) bool { return isOwnSilence(&v, &t, now) })
+	}), err
+}
+
+// isOwnSilence reports whether a silence is in effect, and was made for an alert's subject.
+func isOwnSilence(v *alert.Silence, of *alert.Alert, now time.Time) bool {
+	active := strings.HasPrefix(v.Name, alert.OwnSilence) && v.Subject != nil && v.From.Before(now) && v.Until.After(now)
+	return active && (of.Subject == *v.Subject || of.Of("") == *v.Subject)
 }
 
 // endAlertSilences also ends those of earlier alerts with the same subjects.
@@ -41,8 +52,7 @@ func endAlertSilences(ctx context.Context, s Alerts, a service.Actor, records re
 	var ended []alert.Silence
 	now := s.Env.Now().UTC()
 	for _, v := range all {
-		active := strings.HasPrefix(v.Name, alert.OwnSilence) && v.Subject != nil && v.From.Before(now) && v.Until.After(now)
-		if active && slices.ContainsFunc(targets, func(t alert.Alert) bool { return t.Subject == *v.Subject || t.Of("") == *v.Subject }) {
+		if slices.ContainsFunc(targets, func(t alert.Alert) bool { return isOwnSilence(&v, &t, now) }) {
 			v.Until = now
 			ended = append(ended, v)
 		}

@@ -158,7 +158,8 @@ func Gap(ctx context.Context, objects Objects, history retention.Name, s Search)
 type Alerts interface {
 	Alerts(ctx context.Context, q alert.Query) (alert.Page, error)
 	Alert(ctx context.Context, id uint64) (alert.Alert, error)
-	OperateAlerts(ctx context.Context, a Actor, op alert.Operation) error
+	// OperateAlerts returns how many alerts the operation has changed.
+	OperateAlerts(ctx context.Context, a Actor, op alert.Operation) (changed int, _ error)
 	AcknowledgeByLink(ctx context.Context, a Actor, id uint64, owner string) error
 	// TestChannel tests the stored channel, or a draft unless that is nil.
 	TestChannel(ctx context.Context, name string, draft json.RawMessage) error

@@ -114,5 +114,6 @@ func (s *Sim) Alerts(q alert.Query) []alert.Alert {
 // Operate takes an operator's action on alerts.
 func (s *Sim) Operate(op alert.Operation) {
 	s.Helper()
-	s.Must(s.Services().Alerts.OperateAlerts(s.Context(), Actor(), op))
+	_, err := s.Services().Alerts.OperateAlerts(s.Context(), Actor(), op)
+	s.Must(err)
 }

@@ -339,7 +339,8 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
     async "/sessions/ID"(id) {
       const s = await get(`sessions/${id}`), jobs = tree(s.whole), leaves = jobs.filter((j) => !j.jobs), ran = leaves.filter((j) => j.reason === "ran");
       const count = (status) => ran.filter((j) => j.status === status).length, chosen = jobs.find((j) => j.job === all("#chosen")[0]?.dataset.job);
-      times(".head, .tree", s.started_at, s.whole.retried_at, jobs.map((j) => j.began_at ?? j.started_at));
+      same("the business day", fixed("h1 time"), s.day ?? []);
+      times(".head p, .tree", s.started_at, s.whole.retried_at, jobs.map((j) => j.began_at ?? j.started_at));
       fixed("#owed td"); // the page of all work has the same table
       numbers(".head, .tree", took(s.whole), jobs.map((j) => [exitOf(j), took(j)]));
       numbers(".progress", count("normal"), leaves.length, count("abnormal") || null, count("warning") || null, leaves.length - ran.length || null, jobs.map(exitOf));

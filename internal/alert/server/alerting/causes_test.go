@@ -93,7 +93,7 @@ func (x *site) acknowledge() {
 		x.Heal()
 		x.Leader()
 		x.Note("acknowledge alert %d", id)
-		err := x.Services().Alerts.OperateAlerts(x.Context(), tasktest.Actor(), alert.Operation{Action: alert.ActionAck, IDs: []uint64{id}})
+		_, err := x.Services().Alerts.OperateAlerts(x.Context(), tasktest.Actor(), alert.Operation{Action: alert.ActionAck, IDs: []uint64{id}})
 		open := slices.ContainsFunc(x.Alerts(alert.Query{}), func(a alert.Alert) bool { return a.ID == id })
 		if err != nil && !open {
 			return

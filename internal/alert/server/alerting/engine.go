@@ -225,6 +225,9 @@ func (e *Engine) refresh(ctx context.Context, replica *task.Replica, before *con
 func (e *Engine) operate(ctx context.Context, log record.Reader, state *alert.State) error {
 	requests, err := alert.Requests.Scan(ctx, log, record.Range{Limit: 1})
 	for _, r := range requests {
+		if err := state.CommentArchived(ctx, log, e.now(), r); err != nil {
+			return err
+		}
 		state.Operate(e.now(), r)
 		e.Wake() // there may be more
 	}

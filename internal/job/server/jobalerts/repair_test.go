@@ -312,7 +312,7 @@ func TestSimWhatIsGivenUpIsNamed(t *testing.T) {
 		renamed := `{"id":"u","jobs":[{"id":"b","on":"n1","run":{"command":"x"}}]}`
 		wantText(s, giveUp(s, resource.Change{Set: []json.RawMessage{[]byte(renamed)}, DryRun: true}), "gives up a in", ids[1], ids[2])
 		wantText(s, giveUp(s, resource.Change{Remove: "u", DryRun: true}), "gives up unfinished work (2)", ids[1], ids[2], "--missing")
-		err := s.Services().Alerts.OperateAlerts(s.Context(), tasktest.Actor(), alert.Operation{Action: alert.ActionResolve, IDs: []uint64{a.ID}})
+		_, err := s.Services().Alerts.OperateAlerts(s.Context(), tasktest.Actor(), alert.Operation{Action: alert.ActionResolve, IDs: []uint64{a.ID}})
 		wantText(s, fmt.Sprint(err), "stay open", "job waive")
 		if owed := listed(s, "u"); len(owed) != 2 {
 			s.Errorf("resolving has left %+v", owed)
