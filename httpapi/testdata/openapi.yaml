@@ -463,6 +463,9 @@ components:
         at:
           format: date-time
           type: string
+        by:
+          description: Who acknowledged it for the owner, if that was another user. It is read from the history, and never stored.
+          type: string
         by_link:
           description: It came from the link in a message.
           type: boolean
@@ -1702,7 +1705,7 @@ components:
     BatchAdded:
       properties:
         channels:
-          description: The channels that would be notified of a failure.
+          description: The channels that would be notified of a failure. It is null for a role that may not read routes.
           items:
             type: string
           type:
@@ -1952,6 +1955,13 @@ components:
         session:
           description: Absent if the day was left out.
           type: string
+        steps:
+          description: "In a dry run of one day, or without a day: what the session would do if every run succeeded at once."
+          items:
+            $ref: "#/components/schemas/JobStep"
+          type:
+            - array
+            - "null"
         unfinished:
           description: "Without a day: the latest unfinished work with the same inputs."
           type: string
@@ -2446,6 +2456,17 @@ components:
     DashboardPanel:
       additionalProperties: false
       properties:
+        also:
+          description: Further nodes and scopes besides on, up to 100.
+          items:
+            description: Id of a node or a scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
         lowest:
           description: Show the lowest values instead of the highest.
           type: boolean
@@ -2461,6 +2482,14 @@ components:
         query:
           description: PromQL, instead of a metric.
           type: string
+        range:
+          description: The period that it shows until the reader chooses another. Default 6h.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+          x-futago-format: duration
         title:
           description: The panel's heading.
           type: string
@@ -2468,6 +2497,10 @@ components:
           description: How many series to show, up to 100. Default 10.
           format: int64
           type: integer
+        until:
+          description: "The end of that period. Default: now."
+          format: date-time
+          type: string
         view:
           description: Default graph.
           enum:
@@ -3563,6 +3596,18 @@ components:
         - kind
         - name
       type: object
+    EffectEnding:
+      properties:
+        fact:
+          $ref: "#/components/schemas/Fact"
+        kind:
+          type: string
+        text:
+          type: string
+      required:
+        - kind
+        - text
+      type: object
     EffectField:
       properties:
         new:
@@ -3577,6 +3622,8 @@ components:
       type: object
     EffectLoss:
       properties:
+        fact:
+          $ref: "#/components/schemas/Fact"
         kind:
           enum:
             - alert
@@ -3586,10 +3633,13 @@ components:
             - status-page
             - url
             - agent
+            - enrolment
             - incident
             - work
             - days
             - backlog
+            - run
+            - target
           type: string
         needs_force:
           description: A change that may have overlooked it is refused without force.
@@ -3636,6 +3686,13 @@ components:
             - unchanged
             - removed
           type: string
+        ends:
+          description: Those lines, with their facts.
+          items:
+            $ref: "#/components/schemas/EffectEnding"
+          type:
+            - array
+            - "null"
         losses:
           description: What the write ends besides, up to 10,000. The warnings have a line for each kind.
           items:
@@ -15019,6 +15076,8 @@ components:
             - "null"
         note:
           type: string
+        note_fact:
+          $ref: "#/components/schemas/Fact"
         outcome:
           description: How far the operation has come.
           enum:
@@ -15036,6 +15095,17 @@ components:
         outcome_url:
           description: The path at which either manager reports the outcome. It takes wait.
           type: string
+        repeated:
+          description: Those of the jobs to run that are already done.
+          items:
+            description: ID of a job or a job unit.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
         runs:
           description: The jobs that are owed. Some may be left out by their conditions.
           items:
@@ -15500,7 +15570,7 @@ paths:
       x-futago-role: viewer
   /api/v1/alerts/operations:
     post:
-      description: Alerts that have resolved meanwhile are skipped. Requires the role operator.
+      description: Alerts that it would not change are skipped, and so are resolved ones. Those take a comment for an hour. Requires the role operator.
       operationId: operate-alerts
       parameters:
         - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
@@ -18335,6 +18405,11 @@ paths:
           name: create
           schema:
             type: boolean
+        - description: Also create a route that sends it all alerts, unless a route names it. Both are stored, or neither.
+          in: query
+          name: with_route
+          schema:
+            type: boolean
         - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
@@ -18461,6 +18536,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: Also create a route that sends it all alerts, unless a route names it. Both are stored, or neither.
+          in: query
+          name: with_route
+          schema:
+            type: boolean
         - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
@@ -26819,7 +26899,7 @@ paths:
       x-futago-role: admin
   /api/v1/job-additions:
     post:
-      description: Creates a unit and a trigger of the same name in one change. Repeating it changes nothing, and enables no trigger. If either name has another definition, the response is 409. Requires the role operator.
+      description: Creates a unit and a trigger of the same name in one change. Repeating it changes nothing, and enables no trigger. If either name has another definition, the response is 409. With a schedule, a custom role must also write triggers. Requires the role operator.
       operationId: add-job
       parameters:
         - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
@@ -26886,6 +26966,7 @@ paths:
       summary: Add a command with its schedule
       tags:
         - jobs
+      x-futago-permission: jobs:write
       x-futago-role: operator
   /api/v1/job-queues:
     get:
