@@ -65,7 +65,8 @@ func TestMariaDB_Waits(t *testing.T) {
 	}
 	session := func(first, second string) { openSession(p, client+"-n", first, second) }
 	endSessions := func() {
-		p.Run(client + `-Ne "SELECT concat('KILL ', id, ';') FROM information_schema.processlist WHERE user = 'root' AND id <> connection_id() ORDER BY id DESC" | ` + client)
+		// The client that kills starts after the list, or it would be on it.
+		p.Run("kills=$(" + client + `-Ne "SELECT concat('KILL ', id, ';') FROM information_schema.processlist WHERE user = 'root' AND id <> connection_id() ORDER BY id DESC") && ` + client + `-e "$kills"`)
 	}
 
 	session("BEGIN; UPDATE t SET depth = 1; SELECT get_lock(user(), 0);", "")

@@ -142,7 +142,7 @@ func (c *boundedConn) Read(b []byte) (int, error) {
 	if c.read > maxBytes {
 		return 0, fmt.Errorf("the result exceeds %d bytes", maxBytes)
 	}
-	n, err := c.Conn.Read(b)
+	n, err := c.Conn.Read(b[:min(len(b), maxBytes+1-c.read)])
 	c.read += n
 	return n, err
 }
