@@ -161,6 +161,7 @@ func (c *consoleSite) changeNet() {
 	c.Type("#fields [name=name]", "売上の取得")
 	c.Click("#review", "")
 	c.See("#diff del", "id: check")
+	c.See("#warnings", "load")
 	c.Click("#save", "")
 	c.See(".defs", "after fetch")
 	u := replyOf[futago.JobUnit](c.admin, "jobs/close")

@@ -176,13 +176,25 @@
     ui.flash(text);
     location.assign(to);
   };
+  // tryOut resolves to the warnings about a draft, and the path that saves it.
+  // A draft that gives up work is forced, because its warnings name that work.
+  async function tryOut(draft) {
+    const plain = path(unit.id);
+    try {
+      const { reply } = await ui.api("PUT", `${plain}?dry_run=true`, draft.unit, precondition);
+      return { target: plain, warnings: await Promise.all(reply.doubts.map((doubt) => errorText(doubt))) };
+    } catch (e) {
+      if (!["needs-force", "owed-work-needs-force"].includes(e.fact?.code)) throw e;
+    }
+    const target = `${plain}?force=true`;
+    return { target, warnings: await ui.allConsequences(await ui.dryRun("PUT", target, draft.unit, precondition)) };
+  }
   async function review() {
     const draft = fields.reportValidity() && (await check(before));
     if (!draft) return;
     try {
       if (!problem) {
-        const { reply } = await ui.api("PUT", `${path(unit.id)}?dry_run=true`, draft.unit, precondition);
-        return showReview(draft, await Promise.all(reply.doubts.map((doubt) => errorText(doubt))));
+        return showReview(draft, await tryOut(draft));
       }
     } catch (e) {
       problem = { text: await explain(e), job: e.job };
@@ -191,7 +203,7 @@
     $("verdict").className = "note bad";
     fields.querySelector("[aria-invalid]")?.focus();
   }
-  function showReview(draft, warnings) {
+  function showReview(draft, { target, warnings }) {
     const note = (look, text) => h("p", { className: `note ${look}` }, text);
     $("warnings").replaceChildren(...warnings.map((text) => note("poor", text)));
     $("diff").replaceChildren(
@@ -205,7 +217,7 @@
     $("save").disabled = !draft.diff;
     $("save").onclick = () => {
       $("save").disabled = true;
-      ui.api("PUT", path(unit.id), draft.unit, precondition).then(
+      ui.api("PUT", target, draft.unit, precondition).then(
         (saved) => leave(ui.outcome(saved, t("Saved {}.", unit.id)), `/jobs/${unit.id}`),
         async (e) => {
           $("warnings").replaceChildren(note("bad", await explain(e)));

@@ -44,8 +44,14 @@ const removeNodes = (() => {
     return !ofOwnValues && !["nodes", "scopes", "displays"].includes(kind);
   }
 
-  // describe resolves to the sentences of the question, from the report of a dry run.
-  async function describe(ids, report) {
+  // isInOwnScope reports whether a node is in a scope that no template has made.
+  async function isInOwnScope(node) {
+    const applied = await read(`template-uses?${new URLSearchParams({ node: node.id })}`);
+    return Boolean(node.scopes?.some((scope) => !applied.some((use) => use.on === scope)));
+  }
+
+  // describe resolves to the sentences of the question, from the report of a dry run. node is set if there is only one.
+  async function describe(ids, node, report) {
     const { changes, ends: endings = [] } = report,
       [agents, displays] = await Promise.all([read("agents"), read("displays")]);
     const { ends, notes } = await ui.consequences(report);
@@ -54,6 +60,7 @@ const removeNodes = (() => {
     const idle = agents.filter((a) => a.may_serve?.length && a.may_serve.every((id) => removed.has(id)));
     const pages = displays.filter((page) => changes.some((c) => c.kind === "displays" && c.name === page.name));
     const settings = [...new Set(changes.filter(isSetting).map((c) => c.name))];
+    const needsDetails = !node || settings.length > 0 || (await isInOwnScope(node));
     return [
       !one && listed(ids),
       one ? t("Its checks stop, and their alerts close.") : t("Their checks stop, and their alerts close."),
@@ -66,7 +73,8 @@ const removeNodes = (() => {
         (one
           ? t("Settings that name it are changed, or removed if they serve nothing else: {}", listed(settings))
           : t("Settings that name them are changed, or removed if they serve nothing else: {}", listed(settings))),
-      notes.length > 0 &&
+      needsDetails &&
+        notes.length > 0 &&
         h("details", {}, h("summary", {}, t("Each change")), ...notes.map((text) => h("p", {}, text))),
     ].filter(Boolean);
   }
@@ -111,7 +119,7 @@ const removeNodes = (() => {
     try {
       const report = await ui.dryRun(...request);
       const question = name ? t("Remove {}?", name) : t("Remove the selected nodes ({})?", ids.length);
-      if (!(await ui.confirm(question, await describe(ids, report)))) return false;
+      if (!(await ui.confirm(question, await describe(ids, node, report)))) return false;
       await ui.api(...request);
     } catch (e) {
       if (e.status !== 409) throw e;
