@@ -254,7 +254,7 @@ func (o operator) followSites() {
 		o.See("#last-change p", "shop")
 		o.Until(`![...document.querySelectorAll("#last-change p, #timeline summary")].some(e => e.textContent.includes("wiki"))`)
 		o.says("#alert .handling", "Nobody was notified", "誰にも通知されていません")
-		o.See(`#alert a[href="/add/mail"]`, "")
+		o.See(`main .note a[href="/add/mail"]`, "")
 		o.shoot("site-alert")
 	})
 	o.task("pause a site, and see who did", 3, func() {

@@ -62,7 +62,7 @@ func TestConsoleInTokyo(t *testing.T) {
 	b.Click("#save", "")
 	b.See(".note.good", " 22:00, ")
 
-	for _, added := range []string{"Added 10 monitors", "Added 0 monitors"} {
+	for _, added := range []string{"Added 10 monitors", "Nothing changed."} {
 		b.Open(base + "/config?kind=monitors&on=n1")
 		b.Click("#save", "")
 		b.See(".note.good", added)

@@ -2,6 +2,7 @@ package manager_test
 
 import (
 	"fmt"
+	"math"
 	"net"
 	"net/url"
 	"strconv"
@@ -73,6 +74,12 @@ func (c *consoleSite) compareAvailability() (period string) {
 func shownPercent(p *float64) string {
 	if p == nil {
 		return ""
+	}
+	if *p < 98.95 {
+		return fmt.Sprint(math.Round(*p*10)/10, "%")
+	}
+	if *p < 99 {
+		return "98.9%" // never rounded up to a service level
 	}
 	return strings.TrimSuffix(report.Decimal(p), ".000") + "%"
 }

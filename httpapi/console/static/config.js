@@ -355,7 +355,12 @@
     async function remove() {
       if (plural === "nodes") return (await removeNodes([name])) ? location.assign("/nodes") : page.report();
       const isUser = plural === "users";
-      const planned = await ui.dryRun("DELETE", pathOf(name) + (isUser ? "?keep_tokens=true" : ""), null, unchanged),
+      const planned = await ui.dryRun(
+          "DELETE",
+          `/api/v1/${pathOf(name)}${isUser ? "?keep_tokens=true" : ""}`,
+          null,
+          unchanged,
+        ),
         ends = isUser ? [] : await ui.allConsequences(planned); // the next question names a user's tokens
       if (!(await ui.confirm(t("Remove {}?", name), [...shared, ...ends]))) return page.report();
       if (!(await withTokenChoice((query) => call("DELETE", pathOf(name) + query, null, unchanged))))

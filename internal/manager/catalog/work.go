@@ -142,11 +142,17 @@ func (e Editor) givenUpWith(ctx context.Context, list []work.UnfinishedWork, uni
 	if len(list) == 0 || json.Unmarshal(unit.Value, &next) != nil {
 		return nil, nil //nolint:nilnil,nilerr // nothing is owed, or the commit reports the error
 	}
-	stays := work.Leaves(&next.Job)
+	stored, err := e.Replica.Store.JobUnit(ctx, next.ID)
+	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
+		return nil, err
+	}
+	had, stays := work.Leaves(&stored.Job), work.Leaves(&next.Job)
+	isKept := func(id futago.JobID) bool { return slices.Contains(stays, id) }
+	wentEarlier := func(id futago.JobID) bool { return !slices.Contains(had, id) }
 	var jobs []futago.JobID
 	var affected []work.UnfinishedWork
 	for _, w := range list {
-		lost := slices.DeleteFunc(w.JobsLeft(), func(id futago.JobID) bool { return slices.Contains(stays, id) })
+		lost := slices.DeleteFunc(w.JobsLeft(), func(id futago.JobID) bool { return isKept(id) || wentEarlier(id) })
 		if len(lost) > 0 {
 			jobs = append(jobs, lost...)
 			affected = append(affected, w)
@@ -157,11 +163,9 @@ func (e Editor) givenUpWith(ctx context.Context, list []work.UnfinishedWork, uni
 		return nil, nil //nolint:nilnil // nothing is given up
 	}
 	said := work.GivenUp(affected, slices.Compact(jobs)...)
-	stored, err := e.Replica.Store.JobUnit(ctx, next.ID)
-	had := work.Leaves(&stored.Job)
 	added := slices.DeleteFunc(stays, func(id futago.JobID) bool { return slices.Contains(had, id) })
 	if len(added) > 0 {
 		said = fact.All(said, workfact.RunsNewJobs.New(work.Names(added)))
 	}
-	return said, err
+	return said, nil
 }
