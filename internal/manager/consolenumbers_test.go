@@ -70,7 +70,7 @@ func (c *consoleSite) addJobHistory() []string {
 	for i, unit := range []string{"backup", "close"} {
 		r.do(204, "PUT", "triggers/"+unit, fmt.Sprintf(`{"name":%q,"start":{"unit":%[1]q},"schedule":{"cron":"30 %d * * %s"}}`, unit, (time.Now().UTC().Hour()+6+i)%24, []string{"*", "1-5"}[i]))
 	}
-	r.start("backup")
+	r.await(r.start("backup"), `"outcome":"succeeded"`)
 	r.start("backup")
 	session := r.start("close")
 	r.await("reports/jobs", `"failed":1,"not_run":0,"open":0`)

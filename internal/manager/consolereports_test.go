@@ -15,6 +15,7 @@ import (
 
 func TestConsoleReportTasks(t *testing.T) {
 	c := newConsoleSite(t)
+	c.admin.do(200, "PUT", "sites/default", `{"name":"default","time_zone":"Asia/Tokyo"}`)
 	period := c.compareAvailability()
 	c.task("see last month's availability", 2, func() {
 		c.Click(".nav a", "Reports")

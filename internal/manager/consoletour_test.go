@@ -41,7 +41,7 @@ func (r remote) tour(b *browsertest.Browser, base, session, run string, event ui
 		{"event", fmt.Sprint("/events/", event), "Receipts", "受信時刻"},
 		{"sessions", "/sessions", "Succeeded", "成功"},
 		{"session", session, "3 of 3 jobs succeeded", "3 件が正常終了"},
-		{"job", session + "/jobs/fix", "Run again", "再実行します"},
+		{"job", session + "/jobs/fix", "Run again", "このセッションの開始時の定義で実行します"},
 		{"run", run, "exit 0", "終了コード 0"},
 		{"units", "/jobs", "Last result", "前回の結果"},
 		{"unit", "/jobs/repair", "after fix and after log", "fix の後 かつ log の後"},

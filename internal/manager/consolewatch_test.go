@@ -136,6 +136,8 @@ func (c *consoleSite) checkLists() {
 	c.CompareNumbers()
 	c.Click("#pick-memory", "")
 	c.Click("#monitor-form button", "Pause")
+	c.See("#confirm", "closes these open alerts without a recovery")
+	c.Click("#confirm button", "Yes")
 	c.See("#toasts", "Monitors paused: 1")
 	c.admin.await("monitors/memory", `"disabled":true`)
 }

@@ -126,7 +126,8 @@ func TestConsoleShift(t *testing.T) {
 	for path, page := range map[string]string{"monitors/linux-disk": "monitors&name=linux-disk", "channels/ops": "channels&name=ops", "nodes/web1": "nodes&name=web1"} {
 		before, _ := admin.do(200, "GET", path, "")
 		b.Open(base + "/config?kind=" + page)
-		save("")
+		b.Click("#save", "")
+		b.See(".note.good", "Nothing changed.")
 		if after, _ := admin.do(200, "GET", path, ""); after != before {
 			t.Errorf("%s became %s", before, after)
 		}

@@ -6,6 +6,7 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
   const parameter = (a, name) => new URL(a.getAttribute("href"), location).searchParams.get(name);
   // rowsOf returns the objects that some elements name, in the page's order.
   const rowsOf = (selector, list, key = "name") => words(selector).map((name) => list.find((o) => o[key] === name));
+  const shownWorkDays = async () => rowsOf("[id^=work-] .main code", await get("work"), "id").map((w) => w.day);
   const pager = (n) => numbers(".pager", n > 0 && [1, Math.min(n, 100), n]);
   const fraction = (at) => Number(/\.\d+/.exec(at) ?? 0), whole = (at) => Math.floor(Date.parse(at) / 1000);
   const between = (from, to) => from && to && whole(to) - whole(from) + fraction(to) - fraction(from);
@@ -322,6 +323,7 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       pager(list.length);
     },
     async "/jobs/ID"(id) {
+      texts("[id^=work-] [data-label='Business day']", await shownWorkDays());
       const recent = await sessionsOf(id), triggers = (await get("triggers")).filter((t) => t.start.unit === id);
       numbers("details:has(.defs) > p", (await get(`jobs/${id}`)).revision);
       times("#of-unit", triggers.map((t) => t.next), recent.map((s) => s.started_at));
@@ -348,6 +350,7 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       if (chosen) await jobDetail(chosen);
     },
     async "/sessions/ID/jobs/ID"(id, job) {
+      texts("[id^=work-] [data-label='Business day']", await shownWorkDays());
       const s = await get(`sessions/${id}`), j = tree(s.whole).find((x) => x.job === job);
       texts(".crumbs a:nth-child(2)", `${s.unit} ${s.id}`);
       numbers("h1", exitOf(j));
@@ -394,7 +397,7 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
     },
     async "/reports/jobs"() {
       const { rows } = await reportOf("jobs");
-      numbers("td.n", rows.map((r) => [r.success_percent, r.sessions, r.succeeded, r.warned, r.failed, r.not_run, r.open, r.median_seconds, r.longest_seconds]));
+      numbers("td.n", rows.map((r) => [r.success_percent, r.sessions, r.succeeded, r.warned, r.failed, r.not_run, r.open, r.repaired, r.not_repaired, r.median_seconds, r.longest_seconds]));
       pager(rows.length);
     },
     async "/config"() {
