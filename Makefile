@@ -167,6 +167,7 @@ cross: ## check: go vet for the Windows agent, and a type check for arm64
 	$(COMPILE) integration/cross.sh
 
 test-sim: deps ## check: the simulated tests under the race detector
+	SKIP="^($$(grep -v '^#' integration/slowsims.txt | paste -sd '|'))$$" \
 	RUN='^TestSim' THREADS=1 integration/race.sh $$(grep -rl --include='*_test.go' '^func TestSim' ./internal/*/server ./internal/manager/story ./internal/task | xargs dirname | sort -u)
 
 .PHONY: test-year

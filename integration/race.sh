@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Tests under the race detector: of the packages that are named, or of all. A race that any process
 # reports is a failure, also when the test in which it showed has passed. Only a test that
-# missed a deadline is rerun. RUN selects tests by a pattern.
+# missed a deadline is rerun. RUN selects tests by a pattern, and SKIP leaves some out.
 #
-# THREADS=1 is for tests in simulated time. Go 1.26 fires their timers in one context of the detector,
+# THREADS=1 is for tests in simulated time. Go fires their timers in one context of the detector,
 # which aborts the process if two threads use it at once. It finds races without real parallelism too.
 #
 # The tests of the whole, which are run for all packages or for ./integration, have the product's own
@@ -34,7 +34,7 @@ for p in "${packages[@]}"; do
 done
 CGO_ENABLED=0 go build -o "$work/" ./integration/cmd/testreport || exit 1
 export FUTAGO_TEST_RERUN=yes GOGC=${GOGC:-300}
-[ ${#tests[@]} -eq 0 ] || run -p 2 -parallel 2 -run "${RUN-}" -skip "$machines" "${tests[@]}" >"$work/first"
+[ ${#tests[@]} -eq 0 ] || run -p 2 -parallel 2 -run "${RUN-}" -skip "$machines${SKIP:+|$SKIP}" "${tests[@]}" >"$work/first"
 if [ ${#own[@]} -gt 0 ]; then
 	go build -race "${plain[@]}" -o "$work/" ./cmd/futago ./cmd/futago-agent || exit 1
 	export FUTAGO_BIN=$work/futago FUTAGO_AGENT_BIN=$work/futago-agent
