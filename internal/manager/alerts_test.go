@@ -73,8 +73,8 @@ func TestAlerts_APIAndConsole(t *testing.T) {
 	s.eventually("the silence", func() error {
 		if page, _ := s.http(at, 200, "GET", path, ""); !strings.Contains(page, "withheld: silence alert-") {
 			return fmt.Errorf("got %s", page)
-		} else if strings.Count(page, "&lt;b&gt;mine") != 1 {
-			t.Errorf("the comment is not shown once, as text: %s", page)
+		} else if strings.Count(page, "operator: &lt;b&gt;mine") != 1 || strings.Count(page, "&lt;b&gt;mine") != 2 {
+			t.Errorf("the comment is not shown as text, once below the heading and once in the log: %s", page)
 		}
 		return nil
 	})
