@@ -3,6 +3,7 @@ package manager_test
 import (
 	"encoding/json"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -123,12 +124,22 @@ func TestHealthPages(t *testing.T) {
 		"/wall": "<b>90</b> not monitored", "/alerts?name=disk&group=node": "1–100 of 210", "/alerts?resolved": "No alerts match",
 		"/nodes?sort=-disk&format=csv": "notes\r\nnag-db10,critical,1,10,10,93.09,", "/nodes?scope=TOKYO&state=not+monitored": "1–30 of 30",
 		"/nodes/tok-web01": "68.2 GiB", "/monitors?format=csv": "cpu,critical,cpu,SERVERS,3600,,1,0,0,209,0", "/monitors/disk": "1–100 of 420",
-		"/monitors/agent-connection": "of 210", "/monitors": "/monitors/disk", "/silences?format=csv": "<b>x;'=1", "/silences?on=nowhere": "there is no node or scope",
-		"/silences?on=OSAKA-DB,tok-web01": `covers <span class="count">13<`, fmt.Sprint("/alerts/", disks[0].ID): "metric=used_percent",
+		"/monitors/agent-connection": "of 210", "/monitors": "/monitors/disk", "/silences?format=csv": "<b>x;'=1",
+		fmt.Sprint("/alerts/", disks[0].ID):           "metric=used_percent",
 		"/part/names?kinds=nodes,pages&q=127.1.24.15": `"name":"nag-sw15"`,
 	} {
 		standby.await(path, want)
 		standby.do(200, "GET", path, "", "Accept-Language", "ja")
+	}
+
+	const dryRun, draftOn = "silences/p?dry_run=true", `{"name":"p","on":[%s],"until":"2099-01-01T00:00:00Z"}`
+	if refusal, _ := standby.do(422, "PUT", dryRun, fmt.Sprintf(draftOn, `"nowhere"`)); !strings.Contains(refusal, "nowhere") {
+		t.Errorf("a silence of an unknown scope gets %s", refusal)
+	}
+	draft, _ := standby.do(200, "PUT", dryRun, fmt.Sprintf(draftOn, `"OSAKA-DB","tok-web01"`))
+	preview, _ := standby.do(200, "GET", "/silences?draft="+url.QueryEscape(draft), "", "Futago-Part", "preview")
+	if !strings.Contains(preview, `covers <span class="count">13<`) {
+		t.Errorf("the preview of a silence is %s", preview)
 	}
 
 	tokyo := admin.withRole("tokyo", `"permissions":{"alerts":"read","nodes":"read","monitors":"read"},"scopes":["TOKYO"]`)
