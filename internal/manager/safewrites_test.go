@@ -198,6 +198,8 @@ func (t safeWrites) requestOfKind(op writeOperation, n int) configWrite {
 		w.path, w.body = info.Path(), "["+body+"]"
 	case op.route == info.Path() && info.Only == "":
 		w.path, w.body = info.Path(), fmt.Sprintf(`{%q:{"description":"one of several"}}`, name)
+	case op.method == http.MethodDelete && info.Plural == "destinations": // the sample has no receiver, and so a backlog
+		w.path, w.body = w.path+"?force=true", ""
 	case op.method == http.MethodDelete:
 		w.body = ""
 	}
@@ -245,7 +247,11 @@ func (t safeWrites) changesNothing(op writeOperation, at int, w configWrite) {
 // twice sends a dry run of a request, then the request, its repetition, and a second run.
 func (t safeWrites) twice(op writeOperation, w configWrite) {
 	before, dry := t.state(w), w
-	dry.path += "?dry_run=true"
+	if strings.Contains(dry.path, "?") {
+		dry.path += "&dry_run=true"
+	} else {
+		dry.path += "?dry_run=true"
+	}
 	planned := t.send(0, dry, "Accept", effect.MediaType)
 	if t.state(w) != before {
 		t.Errorf("%s changed something", dry)
