@@ -114,10 +114,23 @@ func (m *netMaker) work(j *futago.Job, before []futago.JobID) {
 	m.speak = append(m.speak, j.ID)
 }
 
+// jobsIn returns the jobs that a condition names.
+func jobsIn(w futago.JobCondition) (ids []futago.JobID) {
+	if w.Job != "" {
+		return []futago.JobID{w.Job}
+	}
+	for _, part := range slices.Concat(w.All, w.Any) {
+		ids = append(ids, jobsIn(part)...)
+	}
+	return ids
+}
+
 func (m *netMaker) condition(siblings []futago.JobID, depth int) *futago.JobCondition {
 	if depth < 2 && m.one(4) {
 		group := []futago.JobCondition{*m.condition(siblings, depth+1), *m.condition(siblings, depth+1)}
-		if m.one(2) {
+		first := jobsIn(group[0])
+		mayContradict := slices.ContainsFunc(jobsIn(group[1]), func(id futago.JobID) bool { return slices.Contains(first, id) })
+		if m.one(2) && !mayContradict {
 			return &futago.JobCondition{All: group}
 		}
 		return &futago.JobCondition{Any: group}
