@@ -27,13 +27,16 @@ if [ $# -eq 0 ]; then
 fi
 
 # check COMMAND... fails unless the command succeeds or all its findings are in old files.
+# A cached finding of go vet has the absolute path of the checkout in which it was first found.
 check() {
 	"$@" >$work/output 2>&1 && return
 	[ $? -eq 1 ] || { cat $work/output && return 1; }
 	awk -F: '
 		NR == FNR { old[$0]; old["./" $0]; next }
 		/^(#|go: downloading|level=warning)/ { next }
-		$1 in old && !/\(typecheck\)$/ { ignored = 1; next }
+		{ file = $1 }
+		/^\// { while (!(file in old) && sub(/^[^\/]*\//, "", file)) {} }
+		file in old && !/\(typecheck\)$/ { ignored = 1; next }
 		{ print; failed = 1 }
 		END { exit failed || !ignored }' $work/old $work/output
 }
