@@ -25,7 +25,7 @@ func withAudit(a *API, op *huma.Operation, f handler) handler {
 		return f
 	}
 	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
-		d, input, request := draftOf(ctx), in.Elem(), resource.RequestOf(ctx)
+		d, input, request := draftOf(ctx), in.Elem(), requestIn(ctx)
 		if dry := input.FieldByName("DryRun"); request.DryRun || dry.IsValid() && dry.Bool() {
 			out, err := f(ctx, in)
 			d.skip = futago.CodeOf(err) != futago.CodeForbidden
@@ -34,7 +34,6 @@ func withAudit(a *API, op *huma.Operation, f handler) handler {
 		if b := input.FieldByName("Body"); b.IsValid() {
 			d.Detail = arguments(b)
 		}
-		ctx = resource.WithRequest(ctx, request) // also for operations that set objects on the side, such as silences
 		watchObjects(ctx, a, request, d)
 		out, err := f(ctx, in)
 		if err == nil && subjectOf(exchangeOf(ctx)).kind == nil {

@@ -43,6 +43,7 @@ func (a *API) leads(c caller) error {
 func (a *API) actor(ctx context.Context) service.Actor {
 	c := callerOf(ctx)
 	actor := service.Actor{Name: c.name, Local: c.local, Admin: c.role == futago.RoleAdmin, Floating: floatingConn(ctx) != nil}
+	actor.Request = requestIn(ctx)
 	k := keyOf(ctx)
 	if k == nil {
 		_, _ = rand.Read(actor.Proposal[:]) // never fails

@@ -26,8 +26,8 @@ func offeringRoute(plain setter) setter {
 		if !flagOf(ctx, withRoute) {
 			return plain.write(ctx, w, doc)
 		}
-		err := w.to.Objects.InTurn(ctx, func(ctx context.Context) (err error) {
-			if resource.RequestOf(ctx).Along, err = routeFor(ctx, w.o.Services.Objects, w.name); err != nil {
+		err := w.to.Objects.InTurn(ctx, w.who, func(ctx context.Context) (err error) {
+			if w.who.Request.Along, err = routeFor(ctx, w.o.Services.Objects, w.name); err != nil {
 				return err
 			}
 			reply, err = plain.write(ctx, w, doc)

@@ -149,7 +149,7 @@ const keepExisting = "keep_existing"
 
 // addMissing sets the objects of a declared kind that do not exist, and plans again if one appears meanwhile.
 func (w write) addMissing(ctx context.Context, k resource.Kind, docs []json.RawMessage) ([]resource.Object, error) {
-	resource.RequestOf(ctx).Precondition = w.o.Services.Cluster.VerifyRead
+	w.who.Request.Precondition = w.o.Services.Cluster.VerifyRead
 	for {
 		var missing []json.RawMessage
 		for _, doc := range docs {

@@ -64,7 +64,7 @@ func nodeCollection() collection {
 
 func putNodes(ctx context.Context, w write, nodes []NodeView) (Imported, error) {
 	out, err := w.edit(ctx, w.who, func(e *node.Edit) error {
-		if resource.RequestOf(ctx).CreatesScopes {
+		if w.who.Request.CreatesScopes {
 			x, err := w.o.Services.Nodes.Repository(ctx)
 			if err != nil {
 				return err

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/site/timeline"
@@ -135,6 +136,7 @@ func (a *API) formActor(r *http.Request, c caller, key string) (service.Actor, e
 		writeFramed(mac, s)
 	}
 	actor := service.Actor{Name: c.name, Local: c.local, Admin: c.role == futago.RoleAdmin, Floating: floatingConn(r.Context()) != nil}
+	actor.Request = new(resource.Request)
 	draftOf(r.Context()).Detail = formDetail(r.PostForm)
 	copy(actor.Proposal[:], mac.Sum(nil))
 	return actor, nil

@@ -44,7 +44,8 @@ func reportEffect(ctx huma.Context, next func(huma.Context)) {
 	if subject.kind != nil {
 		recorder.Subject = effect.Object{Kind: subject.kind.Describe().Plural, Name: subject.name}
 	}
-	reply := &effectReply{humaContext: huma.WithContext(ctx, effect.WithRecorder(ctx.Context(), recorder)), recorder: recorder}
+	requestIn(ctx.Context()).Effect = recorder
+	reply := &effectReply{humaContext: ctx, recorder: recorder}
 	next(reply)
 	if reply.held != nil {
 		reply.sendReport()

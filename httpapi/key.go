@@ -17,6 +17,7 @@ import (
 
 	"github.com/futago/futago/httpapi/internal/compact"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -120,6 +121,7 @@ func (a *API) readKey(r *http.Request, caller, key string, body []byte) *request
 }
 
 func asksDryRun(query url.Values) bool {
-	options, err := requestOf(query)
+	var options resource.Request
+	err := readOptions(query, &options)
 	return err == nil && options.DryRun
 }

@@ -363,12 +363,12 @@ func (c creation[T, R]) register(r kindRoutes) {
 	r.addLenience(&op, reflect.TypeFor[T]())
 	change(r.a, r.api, op, r.writers, func(ctx context.Context, who service.Actor, in *body[T]) (*createdOutput[R], error) {
 		name, reply, err := c.write(ctx, write{API: r.a, to: r.a.services(ctx), who: who}, in.Body)
-		recorder := effect.RecorderOf(ctx)
+		recorder := who.Request.Effect
 		if recorder.Report.Effect == effect.Unchanged {
 			return &createdOutput[R]{Status: http.StatusOK, Body: reply}, err
 		}
 		if err == nil && recorder.Report.Effect != effect.Created { // a token need not pass the editor
-			recorder.Record([]effect.Change{{Kind: r.Plural, Name: name, Effect: effect.Created}}, resource.RequestOf(ctx).DryRun)
+			recorder.Record([]effect.Change{{Kind: r.Plural, Name: name, Effect: effect.Created}}, who.Request.DryRun)
 		}
 		out := &createdOutput[R]{Status: http.StatusCreated, Body: reply}
 		if name != "" { // a dry run may have none

@@ -31,7 +31,7 @@ func (a *API) nodeAdditionOperation(api huma.API) {
 	}
 	errorsOf(&op, http.StatusPreconditionFailed)
 	change(a, api, op, rest.Writes("nodes"), func(ctx context.Context, who service.Actor, in *rest.Body[nodeAddition]) (*body[Imported], error) {
-		request := resource.RequestOf(ctx)
+		request := who.Request
 		if in.Body.ExpectsAgent {
 			request.ExpectedAgents = []futago.FacilityID{in.Body.Node.ID}
 		}

@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/mergepatch"
 	"github.com/futago/futago/internal/site/service"
 )
@@ -162,7 +161,7 @@ func (a *API) repository(ctx context.Context, c Consistent) (*node.Index, error)
 
 // edit makes a change, and answers with what it did.
 func (a *API) edit(ctx context.Context, who service.Actor, f func(*node.Edit) error) (*body[Imported], error) {
-	out := Imported{DryRun: resource.RequestOf(ctx).DryRun}
+	out := Imported{DryRun: who.Request.DryRun}
 	done, err := a.services(ctx).Nodes.ChangeRepository(ctx, who, f)
 	out.Differences = done
 	return &body[Imported]{out}, err

@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/encoding"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/resource"
 )
 
 // roleExtension tells the role that an operation needs, in the document.
@@ -211,9 +212,10 @@ func (a *API) wrap(op *huma.Operation, route rest.Route, f handler) handler {
 		if c.custom != nil {
 			ctx = huma.WithValue(ctx, callerKey{}, c)
 		}
+		ctx = huma.WithValue(ctx, optionsKey{}, new(resource.Request))
 		next(huma.WithValue(ctx, exchangeKey{}, ctx))
 	}
-	f = withPaging(op, route.Output, withNextPage(op, withETag(a, op, withRequest(a, op, withAudit(a, op, f)))))
+	f = withPaging(op, route.Output, withNextPage(op, withETag(a, op, withWarnings(withOptions(a, op, withAudit(a, op, f))))))
 	if reportsEffect(op) {
 		op.Middlewares = append(op.Middlewares, reportEffect)
 	}

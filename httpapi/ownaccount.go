@@ -85,7 +85,7 @@ func (a *API) changeOwnPassword(ctx context.Context, who service.Actor, in *stru
 		return nil, err
 	}
 	// The whole user is written, which must not undo an admin's concurrent change.
-	ctx = resource.WithRequest(ctx, &resource.Request{Precondition: a.auth.unchanged(u)})
+	who.Request = &resource.Request{Precondition: a.auth.unchanged(u)}
 	if u.PasswordHash, err = hashPassword(ctx, in.Body.Password); err != nil {
 		return nil, err
 	}

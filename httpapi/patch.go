@@ -38,9 +38,9 @@ var errOvertaken error = futago.Errorf(futago.CodeConflict, "the object was chan
 // amend runs a change that reads an object and writes it back. No other change of this manager
 // runs meanwhile. It begins again if the object is changed all the same, by way of the other manager.
 func (w write) amend(ctx context.Context, current func(context.Context) (resource.Object, error), change func(context.Context) error) error {
-	request := resource.RequestOf(ctx)
+	request := w.who.Request
 	own, notes := request.Precondition, request.Notes
-	return w.to.Objects.InTurn(ctx, func(ctx context.Context) error {
+	return w.to.Objects.InTurn(ctx, w.who, func(ctx context.Context) error {
 		for {
 			read, err := current(ctx)
 			if err != nil {
@@ -94,7 +94,7 @@ func (r kindRoutes) registerPatch() {
 		if err != nil {
 			return reply, fieldProblem("body", err.Error())
 		}
-		resource.RequestOf(ctx).Merged = true
+		w.who.Request.Merged = true
 		current := func(ctx context.Context) (resource.Object, error) {
 			return w.snapshotOf(ctx, objectKey{r.kind, w.name})
 		}
@@ -151,7 +151,7 @@ func (r kindRoutes) putMerged(ctx context.Context, w write, patch mergepatch.Obj
 		return shown{}, err
 	}
 	reply, err := r.put.write(ctx, w, doc)
-	settingsKept := r.Only != "" && effect.RecorderOf(ctx).Report.Effect == effect.Unchanged
+	settingsKept := r.Only != "" && w.who.Request.Effect.Report.Effect == effect.Unchanged
 	if err == nil && settingsKept { // the reply of a PUT has the next revision
 		return r.get.read(ctx, w.to, w.name)
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
-	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -42,7 +41,7 @@ func (f *fake) ChangeRepository(ctx context.Context, a service.Actor, edit func(
 			return err
 		}
 		d = x.Differences(c)
-		if resource.RequestOf(ctx).DryRun {
+		if a.Request.DryRun {
 			return nil
 		}
 		r := &f.nodes

@@ -41,17 +41,34 @@ func changesPart(path string) bool {
 	return below(nodesPath) || below(scopesPath) || path == templates.UsesPath || path == templates.UpdatesPath
 }
 
-// withRequest gives every change of configuration its options and warnings. The handler
-// passes them on in its context, as a [resource.Request].
-func withRequest(a *API, op *huma.Operation, f handler) handler {
+type optionsKey struct{}
+
+// requestIn returns the options of an operation's request. The middlewares fill them in, and
+// [API.actor] passes them to the service.
+func requestIn(ctx context.Context) *resource.Request {
+	return ctx.Value(optionsKey{}).(*resource.Request) //nolint:forcetypeassert // [API.wrap] has set it
+}
+
+// withWarnings sends the notes of a change as headers.
+func withWarnings(f handler) handler {
+	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
+		out, err := f(ctx, in)
+		for _, w := range warning.Values(requestIn(ctx).Notes) {
+			exchangeOf(ctx).AppendHeader(warning.Header, w)
+		}
+		return out, err
+	}
+}
+
+// withOptions gives a change of configuration its options, and the limits of its caller.
+func withOptions(a *API, op *huma.Operation, f handler) handler {
 	if !configures(op) {
 		return f
 	}
 	a.addOptions(op)
 	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
-		x := exchangeOf(ctx)
-		r, _ := humachi.Unwrap(x)
-		request := resource.RequestOf(ctx)
+		r, _ := humachi.Unwrap(exchangeOf(ctx))
+		request := requestIn(ctx)
 		c := callerOf(ctx)
 		request.MayWrite, request.Limited = c.mayWrite, c.custom != nil && c.custom.Role.Limited()
 		request.MayRead = c.mayRead
@@ -60,11 +77,7 @@ func withRequest(a *API, op *huma.Operation, f handler) handler {
 		} else if changesPart(op.Path) { // an outdated replica could find nothing to change
 			request.Precondition = a.o.Services.Cluster.VerifyRead
 		}
-		out, err := f(ctx, in)
-		for _, w := range warning.Values(request.Notes) {
-			x.AppendHeader(warning.Header, w)
-		}
-		return out, err
+		return f(ctx, in)
 	}
 }
 
@@ -75,8 +88,7 @@ func (a *API) addOptions(op *huma.Operation) {
 	op.Middlewares = append(op.Middlewares, func(ctx huma.Context, next func(huma.Context)) {
 		r, _ := humachi.Unwrap(ctx)
 		q := r.URL.Query()
-		request, err := requestOf(q)
-		if err != nil {
+		if err := readOptions(q, requestIn(ctx.Context())); err != nil {
 			a.refuse(ctx, err)
 			return
 		}
@@ -84,7 +96,7 @@ func (a *API) addOptions(op *huma.Operation) {
 			q.Del(name)
 		}
 		r.URL.RawQuery = q.Encode()
-		next(huma.WithContext(ctx, resource.WithRequest(ctx.Context(), request)))
+		next(ctx)
 	})
 	query := func(name string, schema *huma.Schema, doc string) {
 		names = append(names, name)
@@ -115,25 +127,25 @@ func addPreconditions(op *huma.Operation) {
 		&huma.Param{Name: "If-None-Match", In: "header", Schema: text(""), Description: "With *, create but never replace."})
 }
 
-func requestOf(q url.Values) (*resource.Request, error) {
-	r := &resource.Request{}
+// readOptions sets the options that a query has.
+func readOptions(q url.Values, r *resource.Request) error {
 	for name, option := range map[string]*bool{"dry_run": &r.DryRun, "force": &r.Force, declarative: &r.Declarative, "create_scopes": &r.CreatesScopes} {
 		var err error
 		if *option, err = strconv.ParseBool(q.Get(name)); err != nil && q.Has(name) {
-			return nil, futago.Errorf(futago.CodeInvalid, "query.%s: %.64q is not true or false", name, q.Get(name))
+			return futago.Errorf(futago.CodeInvalid, "query.%s: %.64q is not true or false", name, q.Get(name))
 		}
 	}
 	for _, value := range q["assume"] {
 		class, name, ok := strings.Cut(value, ":")
 		if !ok {
-			return nil, futago.Errorf(futago.CodeInvalid, "query.assume: %.64q is not CLASS:NAME", value)
+			return futago.Errorf(futago.CodeInvalid, "query.assume: %.64q is not CLASS:NAME", value)
 		}
 		r.Assumed = append(r.Assumed, resource.Target{Class: class, Name: name})
 	}
 	if slices.Contains(r.Assumed, resource.Anything) && !r.DryRun {
-		return nil, futago.Errorf(futago.CodeInvalid, "query.assume: *:* needs dry_run")
+		return futago.Errorf(futago.CodeInvalid, "query.assume: *:* needs dry_run")
 	}
-	return r, nil
+	return nil
 }
 
 // mayWrite refuses a kind that the caller cannot change without limits.
@@ -176,7 +188,7 @@ func withETag(a *API, op *huma.Operation, f handler) handler {
 	}
 	current, reads := snapshots[collectionOf(op.Path)], op.Method == http.MethodGet
 	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
-		x, request, revision := exchangeOf(ctx), resource.RequestOf(ctx), ""
+		x, request, revision := exchangeOf(ctx), requestIn(ctx), ""
 		note := func(ctx context.Context) {
 			o, err := current(ctx, a.o.Services, objectName(x))
 			if err == nil {

@@ -64,7 +64,7 @@ func (a *API) sessionOperations(api huma.API) {
 	}, rest.Operates("jobs"), func(ctx context.Context, who service.Actor, in *struct{ Body NewSession }) (*created, error) {
 		n := in.Body
 		req := batch.BusinessDays{JobStart: futago.JobStart{Unit: n.Unit, Job: n.Job, Variables: n.Variables}, At: n.At, On: n.On}
-		started, err := a.services(ctx).Jobs.StartDays(rest.WithWarnings(ctx, server{a}), who, req)
+		started, err := a.services(ctx).Jobs.StartDays(ctx, who, req)
 		if err != nil {
 			return nil, err
 		}

@@ -40,7 +40,7 @@ func removeSilences(ctx context.Context, w write, names []string) error {
 			}
 		}
 		var c resource.Change
-		request := resource.RequestOf(ctx)
+		request := w.who.Request
 		request.RemovedToo = nil // of an earlier attempt
 		if len(found) > 0 {
 			c.Remove, request.RemovedToo = found[0].Name, found[1:]

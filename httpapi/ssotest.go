@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/resource/effect"
 )
 
 func (a *API) providerTestOperation(api huma.API) {
@@ -49,8 +48,7 @@ func (a *API) openDraftProvider(ctx context.Context, c resource.Change) (draft s
 	if err != nil {
 		return draft, nil, err
 	}
-	dry := resource.WithRequest(effect.WithRecorder(ctx, nil), &resource.Request{DryRun: true, Assumed: resource.RequestOf(ctx).Assumed})
-	_, err = a.services(ctx).Objects.ChangeObjects(dry, a.actor(ctx), sso.Providers, c)
+	_, err = a.services(ctx).Objects.ChangeObjects(ctx, a.actor(ctx).Trying(), sso.Providers, c)
 	if err != nil {
 		return draft, nil, err
 	}

@@ -20,8 +20,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -88,7 +86,7 @@ func createMissingToken(ctx context.Context, w write, n NewToken) (id string, re
 	if !flagOf(ctx, keepExisting) {
 		return createToken(ctx, w, n)
 	}
-	err := w.to.Objects.InTurn(ctx, func(ctx context.Context) error {
+	err := w.to.Objects.InTurn(ctx, w.who, func(ctx context.Context) error {
 		if err := w.o.Services.Cluster.VerifyRead(ctx); err != nil {
 			return err
 		}
@@ -106,7 +104,7 @@ func createMissingToken(ctx context.Context, w write, n NewToken) (id string, re
 			return inputfact.TokenRoleDiffers.Error(futago.CodeConflict, n.Name, found[0].Role)
 		}
 		id, reply = found[i].ID, CreatedToken{ID: found[i].ID, ExpiresAt: found[i].ExpiresAt}
-		effect.RecorderOf(ctx).Record(nil, resource.RequestOf(ctx).DryRun)
+		w.who.Request.Effect.Record(nil, w.who.Request.DryRun)
 		return nil
 	})
 	return id, reply, err
@@ -135,7 +133,7 @@ func createToken(ctx context.Context, w write, n NewToken) (id string, _ Created
 			return "", CreatedToken{}, err
 		}
 	}
-	if resource.RequestOf(ctx).DryRun {
+	if w.who.Request.DryRun {
 		id, secret = "", ""
 	}
 	return id, CreatedToken{ID: id, Token: secret, ExpiresAt: t.ExpiresAt}, w.to.Accounts.PutToken(ctx, w.who, t)
@@ -145,7 +143,7 @@ func createToken(ctx context.Context, w write, n NewToken) (id string, _ Created
 // its token on every run would otherwise collect them unnoticed.
 func warnOfNamesakes(ctx context.Context, w write, created futago.Token) error {
 	found, err := namesakes(ctx, w, created, maxNamesakes+1)
-	request := resource.RequestOf(ctx)
+	request := w.who.Request
 	for _, t := range found[:min(len(found), maxNamesakes)] {
 		request.Notes = append(request.Notes, fact.Text(inputfact.TokenNameTaken.New(t.Name, t.ID)))
 	}

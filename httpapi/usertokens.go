@@ -61,14 +61,14 @@ func removeUser(ctx context.Context, w write) error {
 
 // revokeEnrolment revokes a user's enrolment tokens after the user's change, if the request asks for that.
 func (w write) revokeEnrolment(ctx context.Context, own issued) error {
-	if !flagOf(ctx, revokeTokens) || resource.RequestOf(ctx).DryRun {
+	if !flagOf(ctx, revokeTokens) || w.who.Request.DryRun {
 		return nil
 	}
 	for _, id := range own.enrolment {
 		who := w.who // each revocation is a proposal of its own
 		sum := sha256.Sum256(append(who.Proposal[:], id...))
 		copy(who.Proposal[:], sum[:])
-		if err := w.to.Agents.RevokeEnrolmentToken(resource.WithRequest(ctx, &resource.Request{}), who, id); err != nil {
+		if err := w.to.Agents.RevokeEnrolmentToken(ctx, who, id); err != nil {
 			return fmt.Errorf("the user is changed, but enrolment token %s is still valid: %w", id, err)
 		}
 	}
@@ -81,7 +81,7 @@ func (w write) settleTokens(ctx context.Context, own issued) error {
 	if revoke && keep {
 		return futago.Errorf(futago.CodeInvalid, "revoke_tokens and keep_tokens exclude each other")
 	}
-	request := resource.RequestOf(ctx)
+	request := w.who.Request
 	request.RemovedToo = nil // of an earlier attempt
 	outcome := "is revoked"
 	if request.DryRun {

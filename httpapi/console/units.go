@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -143,7 +144,7 @@ func (c *console) plan(ctx context.Context, who Caller, b *unitBody, start futag
 			start.Variables[q.Name] = "{{" + q.Name + "}}" // no address has the answer
 		}
 	}
-	out, err := c.o.Services.Jobs.StartDays(ctx, service.Actor{Name: who.Name}, batch.BusinessDays{JobStart: start, Day: b.Day, DryRun: true})
+	out, err := c.o.Services.Jobs.StartDays(ctx, service.Actor{Name: who.Name, Request: new(resource.Request)}, batch.BusinessDays{JobStart: start, Day: b.Day, DryRun: true})
 	if err != nil {
 		return nil, err
 	}

@@ -6,7 +6,6 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/serve"
-	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/raftfsm/command"
@@ -80,7 +79,7 @@ func (s accountService) Token(_ context.Context, id string) (futago.Token, error
 
 func (s accountService) PutToken(ctx context.Context, a service.Actor, t futago.Token) error {
 	t.CreatedAt, t.CreatedBy = s.m.now().UTC(), a.Name
-	if access.BuiltIn(t.Role) && !resource.RequestOf(ctx).DryRun { // it is new and refers to nothing, so it need not wait its turn
+	if access.BuiltIn(t.Role) && !a.Request.DryRun { // it is new and refers to nothing, so it need not wait its turn
 		return s.m.propose(ctx, &command.PutToken{Token: t}, a)
 	}
 	return serve.SetObjects(ctx, s.m.services.Host, a, kinds.Tokens, serve.Given(t))
@@ -88,7 +87,7 @@ func (s accountService) PutToken(ctx context.Context, a service.Actor, t futago.
 
 func (s accountService) DeleteToken(ctx context.Context, a service.Actor, id string) error {
 	err := s.m.services.RemoveObject(ctx, a, kinds.Tokens, id)
-	if futago.CodeOf(err) == futago.CodeNotFound && !resource.RequestOf(ctx).DryRun {
+	if futago.CodeOf(err) == futago.CodeNotFound && !a.Request.DryRun {
 		// The drill of every release counts this reply as a committed write, so it must come from the log.
 		return s.m.propose(ctx, &command.DeleteToken{TokenID: id}, a)
 	}

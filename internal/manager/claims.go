@@ -24,7 +24,7 @@ func (s clusterService) Claimed(ctx context.Context, key command.ID, current boo
 	}
 	mayLag := !ses.raft.Acting() && ses.halted.Load() == nil
 	if current && mayLag {
-		if err := awaitCurrent(ctx, s.m); err != nil {
+		if err := awaitCurrent(ctx, s.m, false); err != nil {
 			return nil, err
 		}
 	}

@@ -267,7 +267,7 @@ func (s groupService) SetGroups(ctx context.Context, a service.Actor, list []fut
 		if err != nil {
 			return nil, err
 		}
-		return list, kinds.CheckFenced(ctx, replica.Records(), list, virtual)
+		return list, kinds.CheckFenced(ctx, replica.Records(), a.Request, list, virtual)
 	})
 }
 

@@ -77,7 +77,7 @@ func (s nodeService) PutRegistration(ctx context.Context, a service.Actor, want 
 		rules := slices.Clone(want.Rules)
 		for i := range rules {
 			rules[i].Scopes = slices.DeleteFunc(slices.Clone(rules[i].Scopes), func(id futago.FacilityID) bool {
-				return slices.Contains(resource.RequestOf(ctx).Assumed, resource.Target{Class: resource.ClassFacility, Name: string(id)})
+				return a.Request.Assumes(resource.Target{Class: resource.ClassFacility, Name: string(id)})
 			})
 		}
 		return []futago.Registration{want}, x.CheckRules(rules)

@@ -5,12 +5,11 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/resource"
 )
 
 // awaitCurrent waits, for as long as a proposal would, until the replica leads, or has all that its leader has confirmed.
 // A dry run does not wait for a leader to be elected.
-func awaitCurrent(ctx context.Context, m *Manager) error {
+func awaitCurrent(ctx context.Context, m *Manager, dryRun bool) error {
 	ses, err := m.session()
 	if err != nil {
 		return err
@@ -18,14 +17,14 @@ func awaitCurrent(ctx context.Context, m *Manager) error {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	for ; ctx.Err() == nil; sleep(ctx, 2*time.Millisecond) {
-		if halted := ses.halted.Load(); halted != nil && resource.RequestOf(ctx).DryRun {
+		if halted := ses.halted.Load(); halted != nil && dryRun {
 			return nil
 		} else if halted != nil {
 			return haltedError(halted)
 		}
 		leader, known := ses.raft.Leader()
 		follows := known && leader != ses.raft.Member()
-		acts, dryRun := ses.raft.Acting(), resource.RequestOf(ctx).DryRun
+		acts := ses.raft.Acting()
 		switch {
 		case dryRun && (acts || !known):
 			return nil

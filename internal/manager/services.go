@@ -31,7 +31,7 @@ func newServices(m *Manager) *serve.Services {
 		Packages:  fleet.FilesOf(m.cfg.DataDir),
 		CA:        m.dir.Keys().CACertPEM,
 
-		AwaitLeader: func(ctx context.Context) error { return awaitCurrent(ctx, m) },
+		AwaitLeader: func(ctx context.Context, dryRun bool) error { return awaitCurrent(ctx, m, dryRun) },
 		Logs:        func() *logs.Store { return m.logs },
 		AgentSkew:   func(id string) time.Duration { return m.agents.Skew(id) },
 		Term: func() *term.Term {

@@ -68,6 +68,8 @@ type Catalog struct {
 	Contains func(scope, node string) bool
 	// Empty reports whether a scope has no node. It is optional.
 	Empty func(scope futago.FacilityID) bool
+	// Request has the options of the change that is planned.
+	Request Request
 }
 
 func (c Catalog) vault(k Kind) vault {
@@ -228,7 +230,7 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 	if err != nil {
 		return nil, out, err
 	}
-	if limit := RequestOf(ctx).Usable(int64(info.Limit)); added > 0 && int64(len(all)) > limit {
+	if limit := c.Request.Usable(int64(info.Limit)); added > 0 && int64(len(all)) > limit {
 		if n := len(slices.DeleteFunc(slices.Clone(all), func(d record.Doc) bool { return !k.JSON().counts(d.Value, c.Now) })); n > info.Limit {
 			return nil, out, futago.Errorf(futago.CodeInvalid, "there would be %d %s; the limit is %d", n, info.Plural, info.Limit)
 		} else if int64(n) > limit {
@@ -314,7 +316,7 @@ func (v *view) checkReferences(ctx context.Context, k Kind, d record.Doc, old js
 func (v *view) refuseMissing(ctx context.Context, r Ref) error {
 	refusal := futago.Errorf(cmp.Or(r.Code, futago.CodeInvalid), "%s: %s does not exist", r.Field, r.Target())
 	var names map[string]bool
-	if !RequestOf(ctx).Limited {
+	if !v.Request.Limited {
 		names, _ = v.namesOf(ctx, r.Class) // without them, there is no suggestion
 	}
 	meant := human.Nearest(r.Name, slices.Sorted(maps.Keys(names)))

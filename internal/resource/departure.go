@@ -97,7 +97,7 @@ func (c Catalog) Departures(ctx context.Context, list []Departure, change Change
 		}
 		if d.Through != "" && !change.Force {
 			refusal := futago.Errorf(futago.CodeConflict, "scope %q is in use through its parent: removing %s", d.Through, d.Describe(using))
-			if RequestOf(ctx).Declarative {
+			if c.Request.Declarative {
 				return nil, refusal.WithAction("move its nodes to another scope first, or set force")
 			}
 			return nil, refusal.WithAction("move its nodes to another scope first, or use --force (with --dry-run to see its effects)")

@@ -140,7 +140,7 @@ func (d typed[T]) checkAll(ctx context.Context, c Catalog, writes []record.Doc) 
 	if err := cmp.Or(errBefore, errDocs, errAfter); err != nil {
 		return nil, err
 	}
-	return d.CheckAll(ctx, c.Reader, before, after, len(writes))
+	return d.CheckAll(ctx, c, before, after, len(writes))
 }
 
 func (d typed[T]) validatesAll() bool { return d.ValidateAll != nil }

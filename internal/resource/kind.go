@@ -128,7 +128,7 @@ type Declaration[T any] struct {
 	Check func(ctx context.Context, r record.Reader, old, next *T) error
 	// CheckAll judges all objects of the kind before and after some are set, and may return warnings. after
 	// begins with the changed ones. Secrets are sealed.
-	CheckAll func(ctx context.Context, r record.Reader, before, after []T, changed int) (warnings []string, _ error)
+	CheckAll func(ctx context.Context, c Catalog, before, after []T, changed int) (warnings []string, _ error)
 	// Estimate returns what a leader needs for an object besides its size and its patterns,
 	// which every kind is charged for.
 	Estimate func(*T) Cost

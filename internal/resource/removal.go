@@ -176,7 +176,7 @@ func (r *removal) plan(ctx context.Context, change Change) (writes []record.Doc,
 	}
 	forced := slices.DeleteFunc(slices.Clone(done), func(c consequence) bool { return !c.forced })
 	if len(forced) > 0 && !change.Force {
-		return nil, nil, r.inUse(forced, RequestOf(ctx).forceAdvice())
+		return nil, nil, r.inUse(forced, r.Request.forceAdvice())
 	}
 	for _, c := range done {
 		if change.MayWrite != nil && (c.forced || c.effect == Removed) {

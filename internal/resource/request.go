@@ -3,13 +3,15 @@ package resource
 import (
 	"context"
 	"encoding/json"
+	"slices"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource/effect"
 )
 
 // Request is how a client asked for a change, and collects what the change has to report.
-// It travels in the context.
+// It is for one goroutine.
 type Request struct {
 	DryRun, Force bool
 	// Declarative says that the client is a tool that declares the state of each object. A node's removal
@@ -43,7 +45,11 @@ type Request struct {
 	Writing func(ctx context.Context, k Kind, name string)
 	// Committed is called after the change, while no other change is in progress.
 	Committed func(context.Context)
+	// HoldsTurn says that no other change of this manager can begin, so the request's changes do not wait.
+	HoldsTurn bool
 
+	// Effect, if set, records what the change does.
+	Effect *effect.Recorder
 	// Notes are the warnings and side effects of the change.
 	Notes []string
 	// Planned identifies what a dry run would write. It is empty if that is nothing.
@@ -79,17 +85,13 @@ func (r *Request) forceAdvice() string {
 	return "use --force (with --dry-run to see its effects)"
 }
 
-type requestKey struct{}
+// Assumes reports whether a target counts as existing.
+func (r *Request) Assumes(t Target) bool { return slices.Contains(r.Assumed, t) }
 
-// WithRequest attaches r to the changes that are made with the returned context.
-func WithRequest(ctx context.Context, r *Request) context.Context {
-	return context.WithValue(ctx, requestKey{}, r)
-}
+// Note adds warnings to the reply.
+func (r *Request) Note(texts ...string) { r.Notes = append(r.Notes, texts...) }
 
-// RequestOf returns the context's request, or an empty one.
-func RequestOf(ctx context.Context) *Request {
-	if r, ok := ctx.Value(requestKey{}).(*Request); ok {
-		return r
-	}
-	return &Request{}
+// Trial returns the request of a dry run on behalf of r. Its notes and effects stay out of r's reply.
+func (r *Request) Trial() *Request {
+	return &Request{DryRun: true, Assumed: r.Assumed, HoldsTurn: r.HoldsTurn}
 }

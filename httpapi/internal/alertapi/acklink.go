@@ -21,6 +21,7 @@ import (
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/fact/japanese"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -161,7 +162,7 @@ func (p LinkPage) acknowledge(ctx context.Context, v *ackVisit, w http.ResponseW
 		return nil
 	}
 	owner := strings.Join(strings.Fields(r.PostForm.Get("owner")), " ")
-	who := service.Actor{Name: alert.LinkUser + v.channel.Name}
+	who := service.Actor{Name: alert.LinkUser + v.channel.Name, Request: new(resource.Request)}
 	_, _ = rand.Read(who.Proposal[:]) // never fails
 	entry := p.Server.Audit(ctx)
 	entry.Who, entry.Detail = who.Name, fmt.Sprintf("alert %d, sent to %s, for %q", v.alert.ID, cmp.Or(v.link.Recipient, "channel "+v.channel.Name), owner)

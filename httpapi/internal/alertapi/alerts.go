@@ -43,13 +43,13 @@ func alertRoutes(r routes) {
 		OperationID: "test-channel", Method: http.MethodPost, Path: "/api/v1/channels/{name}/test", Tags: tags, Summary: "Send a test message",
 		Description: "A failed delivery is a 409 with the cause.",
 	}, rest.Operates("channels"), func(ctx context.Context, alerts service.Alerts, in *rest.Named) error {
-		return alerts.TestChannel(rest.WithWarnings(ctx, r), in.Name, nil)
+		return alerts.TestChannel(ctx, r.Actor(ctx), in.Name, nil)
 	})
 	rest.Do(r, huma.Operation{
 		OperationID: "operate-alerts", Method: http.MethodPost, Path: path + "/operations", Tags: tags, Summary: "Acknowledge, comment on, silence or resolve alerts",
 		Description: "Alerts that it would not change are skipped, and so are resolved ones. Those take a comment for an hour.",
 	}, rest.Operates("alerts"), func(ctx context.Context, alerts service.Alerts, in *rest.Body[alert.Operation]) error {
-		_, err := alerts.OperateAlerts(rest.WithWarnings(ctx, r), r.Actor(ctx), in.Body)
+		_, err := alerts.OperateAlerts(ctx, r.Actor(ctx), in.Body)
 		return err
 	})
 }

@@ -34,12 +34,13 @@ func channelTestRoutes(r routes) {
 		if err := c.Needs(notify.Channels.RoleFor(in.Body)); err != nil {
 			return fmt.Errorf("%s: %w", notify.Channels.AdminField, err)
 		}
-		dry := resource.WithRequest(ctx, &resource.Request{DryRun: true, MayWrite: c.MayWrite})
-		masked, err := c.Objects.ChangeObjects(dry, r.Actor(ctx), notify.Channels, resource.Change{Set: []json.RawMessage{in.Body}})
+		trial := r.Actor(ctx).Trying()
+		trial.Request.MayWrite = c.MayWrite
+		masked, err := c.Objects.ChangeObjects(ctx, trial, notify.Channels, resource.Change{Set: []json.RawMessage{in.Body}})
 		if err != nil {
 			return err
 		}
 		r.Audit(ctx).Detail = string(masked[0].Value)
-		return alerts.TestChannel(rest.WithWarnings(ctx, r), masked[0].Name, in.Body)
+		return alerts.TestChannel(ctx, r.Actor(ctx), masked[0].Name, in.Body)
 	})
 }

@@ -197,9 +197,9 @@ func (v limited) EventNotes(ctx context.Context, events []futago.Event) ([]event
 }
 
 // TestChannel starts the unit of a job channel. A role that writes channels can start any unit through them.
-func (v limited) TestChannel(ctx context.Context, name string, draft json.RawMessage) error {
+func (v limited) TestChannel(ctx context.Context, a service.Actor, name string, draft json.RawMessage) error {
 	if v.Role.Grants("channels", access.Write) {
-		return v.next.TestChannel(ctx, name, draft)
+		return v.next.TestChannel(ctx, a, name, draft)
 	}
 	stored, err := v.Object(ctx, notify.Channels, name)
 	if err != nil {
@@ -214,7 +214,7 @@ func (v limited) TestChannel(ctx context.Context, name string, draft json.RawMes
 			return fmt.Errorf("this would start a job: %w", err)
 		}
 	}
-	return v.next.TestChannel(ctx, name, draft)
+	return v.next.TestChannel(ctx, a, name, draft)
 }
 
 // UploadMIBs needs no limit, because MIBs are granted whole or not at all.

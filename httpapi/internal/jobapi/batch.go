@@ -20,7 +20,7 @@ func batchRoutes(r routes) {
 		OperationID: "start-days", Method: http.MethodPost, Path: batch.DaysPath, Tags: tags, Summary: "Start a job unit for a business day, or a range of days",
 		Description: "Each session has its day's variables and calendars, and waits until the previous day has succeeded.",
 	}, rest.Operates("jobs"), func(ctx context.Context, jobs service.Jobs, in *rest.Body[batch.BusinessDays]) (batch.StartedDays, error) {
-		started, err := jobs.StartDays(rest.WithWarnings(ctx, r), r.Actor(ctx), in.Body)
+		started, err := jobs.StartDays(ctx, r.Actor(ctx), in.Body)
 		var sessions []string
 		for _, day := range started.Days {
 			if day.Session != "" {

@@ -17,9 +17,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -308,9 +306,9 @@ func (v limited) checkTriggerStarts(ctx context.Context, a service.Actor, t futa
 	refusal = fmt.Errorf("trigger %s: this would start a job: %w", t.Name, refusal)
 	// Only a dry run can compare sealed variables.
 	recorder := &effect.Recorder{WantsFields: true}
-	dry := resource.WithRequest(effect.WithRecorder(ctx, recorder), &resource.Request{DryRun: true, Assumed: resource.RequestOf(ctx).Assumed})
-	dry = warning.WithReceiver(dry, func(string) {}) // the write itself gives them
-	if _, err := v.next.SetTriggers(dry, a, []futago.Trigger{t}); err != nil {
+	trial := a.Trying()
+	trial.Request.Effect = recorder
+	if _, err := v.next.SetTriggers(ctx, trial, []futago.Trigger{t}); err != nil {
 		return err
 	}
 	changesStart := func(f effect.Field) bool {
@@ -322,8 +320,7 @@ func (v limited) checkTriggerStarts(ctx context.Context, a service.Actor, t futa
 			return refusal
 		}
 		if slices.ContainsFunc(c.Fields, func(f effect.Field) bool { return f.Path == "disabled" }) {
-			request := resource.RequestOf(ctx)
-			request.Notes = append(request.Notes, fact.Text(inputfact.CannotEnableAgain.New(v.Role.Name, t.Name, t.Start.Unit)))
+			a.Request.Note(fact.Text(inputfact.CannotEnableAgain.New(v.Role.Name, t.Name, t.Start.Unit)))
 		}
 	}
 	return nil

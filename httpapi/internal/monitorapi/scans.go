@@ -126,10 +126,10 @@ func (h scanChanges) setCredential(ctx context.Context, c monitoring.Credential,
 	if err != nil {
 		return err
 	}
-	request := resource.RequestOf(ctx)
-	request.Beside = beside
+	who := h.Actor(ctx)
+	who.Request.Beside = beside
 	change := resource.Change{Set: []json.RawMessage{doc}}
-	_, err = h.Caller(ctx).Objects.ChangeObjects(resource.WithRequest(ctx, request), h.Actor(ctx), monitoring.Credentials, change)
+	_, err = h.Caller(ctx).Objects.ChangeObjects(ctx, who, monitoring.Credentials, change)
 	return err
 }
 
@@ -175,8 +175,8 @@ func (h scanChanges) acceptScan(ctx context.Context, _ service.Monitors, in *acc
 	who := h.Actor(ctx)
 	var p discovery.ScanProposal
 	var later []resource.Objects
-	request := resource.RequestOf(ctx)
-	differences, err := h.Caller(ctx).ChangeRepository(resource.WithRequest(ctx, request), nextStep(who), func(e *node.Edit) (err error) {
+	request := who.Request
+	differences, err := h.Caller(ctx).ChangeRepository(ctx, nextStep(who), func(e *node.Edit) (err error) {
 		var w discovery.Writes
 		if p, w, err = scanProposal(ctx, h.Caller(ctx), &proposalInput{ID: in.ID, ScanSelection: *cmp.Or(in.Body, &discovery.ScanSelection{})}); err != nil {
 			return err
@@ -192,7 +192,7 @@ func (h scanChanges) acceptScan(ctx context.Context, _ service.Monitors, in *acc
 	if err != nil {
 		return discovery.ScanProposal{}, err
 	}
-	p.Notes = append(p.Notes, request.Notes...)
+	p.Notes, request.Notes = append(p.Notes, request.Notes...), nil
 	for _, d := range differences {
 		h.Audit(ctx).Changes = append(h.Audit(ctx).Changes, access.ImportChange(d))
 	}

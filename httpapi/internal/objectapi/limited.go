@@ -159,8 +159,8 @@ func (v limited) Horizons(ctx context.Context) (retention.Horizons, error) {
 }
 
 // InTurn reads and changes nothing itself.
-func (v limited) InTurn(ctx context.Context, f func(context.Context) error) error {
-	return v.next.InTurn(ctx, f)
+func (v limited) InTurn(ctx context.Context, a service.Actor, f func(context.Context) error) error {
+	return v.next.InTurn(ctx, a, f)
 }
 
 // CatchUp reads and changes nothing itself.

@@ -43,7 +43,8 @@ func TestAbandonedHandshakeIsClosed(t *testing.T) {
 			return err
 		},
 		"channel": func(ctx context.Context, dial dialFunc) error {
-			return (&notify.Sender{Dial: dial}).Test(ctx, parse[notify.Channel](`{"name":"x","webhook":{"url":"https://127.0.0.1:1"}}`), "")
+			_, err := (&notify.Sender{Dial: dial}).Test(ctx, parse[notify.Channel](`{"name":"x","webhook":{"url":"https://127.0.0.1:1"}}`), "")
+			return err
 		},
 		"destination": func(ctx context.Context, dial dialFunc) error {
 			return destination.NewClient(parse[destination.Destination](`{"name":"x","remote_write":{"url":"https://127.0.0.1:1"}}`), dial).SendSamples(ctx, nil)

@@ -188,18 +188,24 @@ type Sender struct {
 // Send makes one attempt, within the channel's timeout. The channel's secrets are open.
 // The error's text is shown to viewers, so it contains none of them.
 func (s *Sender) Send(ctx context.Context, c *Channel, m alert.Message) error {
-	return s.SendWithLinks(ctx, c, m, func(*alert.Notice, string) string { return "" })
+	return s.SendWithLinks(ctx, c, m, noLinks)
 }
 
 // SendWithLinks is Send with the links that acknowledge alerts. A mail with links goes to each
 // recipient as a copy with their own.
 func (s *Sender) SendWithLinks(ctx context.Context, c *Channel, m alert.Message, link AckLinker) error {
+	_, err := s.attempt(ctx, c, m, link)
+	return err
+}
+
+// attempt sends a message once. The warnings say what failed on the way to a success.
+func (s *Sender) attempt(ctx context.Context, c *Channel, m alert.Message, link AckLinker) (warnings []string, _ error) {
 	t, _ := c.transport()
 	if t == nil {
-		return errTransport
+		return nil, errTransport
 	}
 	if m.RenewsToken {
-		return s.renewToken(ctx, c)
+		return nil, s.renewToken(ctx, c)
 	}
 	defaultWording := c.Subject == "" && c.Text == ""
 	if c.Webhook != nil && c.Webhook.isChat() && defaultWording {
@@ -213,10 +219,12 @@ func (s *Sender) SendWithLinks(ctx context.Context, c *Channel, m alert.Message,
 	w := &letterWriter{sender: s, channel: c, message: m, link: link}
 	err := t.send(ctx, s, w.letterFor(""))
 	if err == nil {
-		return nil
+		return w.warnings, nil
 	}
-	return w.masker().Err(err)
+	return w.warnings, w.masker().Err(err)
 }
+
+func noLinks(*alert.Notice, string) string { return "" }
 
 // masker masks the channel's open secrets, and the parts of them that a receiver may repeat.
 func (c *Channel) masker(more ...string) *runoutput.Masker {
@@ -232,16 +240,16 @@ func (c *Channel) masker(more ...string) *runoutput.Masker {
 }
 
 // Test sends a test message. Where that opens an incident, it also resolves it.
-func (s *Sender) Test(ctx context.Context, c *Channel, link string) error {
+func (s *Sender) Test(ctx context.Context, c *Channel, link string) (warnings []string, _ error) {
 	m := sample(c.Name)
 	m.Alerts[0].Link = link
-	err := s.Send(ctx, c, m)
+	warnings, err := s.attempt(ctx, c, m, noLinks)
 	if err != nil || c.Alertmanager == nil && (c.Webhook == nil || c.Webhook.Preset != pagerDuty) {
-		return err
+		return warnings, err
 	}
 	n := &m.Alerts[0]
 	m.ID, m.Status, n.Previous, n.Priority, n.Reason = m.ID+"-end", alert.Resolved, n.Priority, alert.OK, alert.Resolved
-	return s.Send(ctx, c, m)
+	return warnings, s.Send(ctx, c, m)
 }
 
 func sample(channel string) alert.Message {

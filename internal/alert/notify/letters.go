@@ -21,6 +21,8 @@ type letterWriter struct {
 	link    AckLinker
 	// tokens are those of the links so far.
 	tokens []string
+	// warnings say what failed on the way to a success.
+	warnings []string
 }
 
 // letterFor returns the message with a recipient's links.

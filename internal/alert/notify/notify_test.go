@@ -102,7 +102,7 @@ func TestWebhook(t *testing.T) {
 		}
 	}
 
-	if err := new(Sender).Test(t.Context(), channel(t, hook("/", "preset: pagerduty, routing_key: k")), ""); err != nil {
+	if _, err := new(Sender).Test(t.Context(), channel(t, hook("/", "preset: pagerduty, routing_key: k")), ""); err != nil {
 		t.Fatal(err)
 	}
 	var first, second map[string]any

@@ -16,7 +16,6 @@ import (
 	"github.com/wneessen/go-mail/smtp"
 
 	neighbour "github.com/futago/futago/internal/host/peer"
-	"github.com/futago/futago/internal/resource/warning"
 )
 
 // mailing is one attempt to deliver a mail, over all servers.
@@ -51,7 +50,7 @@ func (m *mailing) deliver(ctx context.Context) error {
 			report = append(report, fmt.Sprintf("mail server %s failed: %s", m.Servers[i], cause))
 		} else if report != nil {
 			report = append(report, fmt.Sprintf("mail server %s accepted the message", m.Servers[i]))
-			warning.Add(ctx, strings.Join(report, "; "))
+			m.letter.writer.warnings = append(m.letter.writer.warnings, strings.Join(report, "; "))
 		}
 		// If every recipient is refused, the cause is more likely the sender's set-up.
 		failure.Partial = r.recipientsRefused && len(m.done) > 0

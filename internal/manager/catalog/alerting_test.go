@@ -6,14 +6,15 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
 
 func (o *owners) change(k resource.Kind, c resource.Change) string {
 	o.Helper()
-	warnings, err := o.request(func(ctx context.Context) error {
-		_, err := o.Editor().Change(ctx, k, func(context.Context) (resource.Change, error) { return c, nil })
+	warnings, err := o.request(func(editor catalog.Editor) error {
+		_, err := editor.Change(o.Context(), k, func(context.Context) (resource.Change, error) { return c, nil })
 		return err
 	})
 	o.Must(err)

@@ -12,7 +12,7 @@ import (
 // planAlong adds the objects that a request sets along with its change of the repository.
 // They may refer to its new nodes and scopes.
 func (e Editor) planAlong(ctx context.Context, p *plan) error {
-	request := resource.RequestOf(ctx)
+	request := e.Request
 	if len(request.Along) == 0 {
 		return nil
 	}
@@ -35,7 +35,7 @@ func (e Editor) planAlong(ctx context.Context, p *plan) error {
 
 // planBeside adds the step of another sequence that a request takes with its change.
 func (e Editor) planBeside(ctx context.Context, p *plan, step uint64) error {
-	beside := resource.RequestOf(ctx).Beside
+	beside := e.Request.Beside
 	if beside == nil {
 		return nil
 	}

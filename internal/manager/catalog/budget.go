@@ -120,7 +120,7 @@ func (b *Budget) Use(ctx context.Context, r *task.Replica) *futago.Budget {
 }
 
 // spend calls commit unless the plan raises a cost that ends above its limit. A nil Budget has no limits.
-func (b *Budget) spend(ctx context.Context, r *task.Replica, p plan, commit func() error) error {
+func (b *Budget) spend(ctx context.Context, r *task.Replica, request *resource.Request, p plan, commit func() error) error {
 	if b == nil || p.removal {
 		return commit()
 	}
@@ -136,7 +136,7 @@ func (b *Budget) spend(ctx context.Context, r *task.Replica, p plan, commit func
 		return err
 	}
 	after := b.use(d.nodes, d.nodeBytes, d.totals)
-	if request := resource.RequestOf(ctx); request.Limited || len(Exceeded(&after)) > 0 {
+	if request.Limited || len(Exceeded(&after)) > 0 {
 		before := b.use(x, l.nodeBytes, nil)
 		b.last.Store(&before)
 		if err := refusal(&before, &after, request); err != nil {

@@ -12,14 +12,13 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 )
 
 // Only a caller who may write credentials decides where they go.
 
-func mayWriteCredentials(ctx context.Context) error {
-	if mayWrite := resource.RequestOf(ctx).MayWrite; mayWrite != nil {
+func (e Editor) mayWriteCredentials() error {
+	if mayWrite := e.Request.MayWrite; mayWrite != nil {
 		return mayWrite(monitoring.Credentials.Info)
 	}
 	return nil
@@ -27,7 +26,7 @@ func mayWriteCredentials(ctx context.Context) error {
 
 // mayRelayCredentials is mayWriteCredentials at a site that has any.
 func (e Editor) mayRelayCredentials(ctx context.Context) error {
-	refusal := mayWriteCredentials(ctx)
+	refusal := e.mayWriteCredentials()
 	if refusal == nil {
 		return nil
 	}
@@ -38,8 +37,8 @@ func (e Editor) mayRelayCredentials(ctx context.Context) error {
 }
 
 // checkCredentialTargets refuses to give a node or scope a credential, or to move a node that has one.
-func checkCredentialTargets(ctx context.Context, x *node.Index, c futago.RepositoryChange) error {
-	refusal := mayWriteCredentials(ctx)
+func (e Editor) checkCredentialTargets(x *node.Index, c futago.RepositoryChange) error {
+	refusal := e.mayWriteCredentials()
 	if refusal == nil {
 		return nil
 	}

@@ -65,7 +65,7 @@ func (e Editor) followTemplates(ctx context.Context, p *plan) error {
 			continue
 		}
 		next := templates.Lookup(t.before.all, w.Name).Becomes(*templates.Lookup(after, w.Name), t.before.Monitors)
-		if slices.Contains(resource.RequestOf(ctx).Assumed, templates.Planned) {
+		if e.Request.Assumes(templates.Planned) {
 			err = t.keepVersions(next.Name, next.EarlierVersions())
 		} else {
 			err = t.declare(ctx, next, w.Value == nil)
@@ -81,7 +81,7 @@ func (e Editor) followTemplates(ctx context.Context, p *plan) error {
 }
 
 func (e Editor) newTemplateChange(ctx context.Context) (t templateChange, err error) {
-	x, request := e.Replica.Machine.Index(), resource.RequestOf(ctx)
+	x, request := e.Replica.Machine.Index(), e.Request
 	t = templateChange{
 		Editor: e, overlay: e.newOverlay(x, futago.RepositoryChange{}),
 		options: resource.Change{Force: request.Force, MayWrite: request.MayWrite, By: e.By},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
@@ -21,17 +22,17 @@ type declared struct {
 	released, force bool
 }
 
-func (d declared) send(change func(context.Context) error) (string, error) {
-	return d.request(func(ctx context.Context) error {
-		r := resource.RequestOf(ctx)
+func (d declared) send(change func(catalog.Editor) error) (string, error) {
+	return d.request(func(editor catalog.Editor) error {
+		r := editor.Request
 		r.Declarative, r.Force = !d.released, d.force
-		return change(ctx)
+		return change(editor)
 	})
 }
 
 func (d declared) template(c resource.Change) (string, error) {
-	return d.send(func(ctx context.Context) error {
-		_, err := d.Editor().Change(ctx, templates.Templates, func(context.Context) (resource.Change, error) { return c, nil })
+	return d.send(func(editor catalog.Editor) error {
+		_, err := editor.Change(d.Context(), templates.Templates, func(context.Context) (resource.Change, error) { return c, nil })
 		return err
 	})
 }
@@ -44,8 +45,8 @@ func (d declared) set(doc string) string {
 }
 
 func (d declared) removeNode(id futago.FacilityID) error {
-	_, err := d.send(func(ctx context.Context) error {
-		_, err := d.Editor().ChangeRepository(ctx, func(e *node.Edit) error { return e.Remove(id) })
+	_, err := d.send(func(editor catalog.Editor) error {
+		_, err := editor.ChangeRepository(d.Context(), func(e *node.Edit) error { return e.Remove(id) })
 		return err
 	})
 	return err

@@ -25,7 +25,7 @@ func newTree(t *testing.T) site {
 }
 
 func (s site) merge(r *resource.Request, text string) error {
-	_, err := s.Editor().ChangeRepository(resource.WithRequest(s.Context(), r), func(e *node.Edit) error {
+	_, err := editorFor(s.Editor(), r).ChangeRepository(s.Context(), func(e *node.Edit) error {
 		return e.Import(decode[futago.Repository](s, text), false)
 	})
 	return err

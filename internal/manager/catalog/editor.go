@@ -51,8 +51,10 @@ func Of(r *task.Replica, keys resource.Keys) resource.Catalog {
 	}
 }
 
-// Editor makes the change of one request. It takes its options from [resource.RequestOf].
+// Editor makes the change of one request.
 type Editor struct {
+	// Request has the options of the change, and collects its notes. It is not nil.
+	Request *resource.Request
 	Replica *task.Replica
 	Keys    resource.Keys
 	Now     func() time.Time
@@ -67,17 +69,24 @@ type Editor struct {
 	// Propose returns once the entry is applied here, also if apply refused it.
 	Propose func(context.Context, command.ID, command.Proposal) error
 	// AwaitLeader, if set, returns once the replica has all that a leader has confirmed. Until then it may be outdated,
-	// and "not found" or "nothing to change" would be a guess.
-	AwaitLeader func(context.Context) error
+	// and "not found" or "nothing to change" would be a guess. A dry run does not wait for an election.
+	AwaitLeader func(ctx context.Context, dryRun bool) error
 	// Agents, if set, lists the agents, which a template's plan takes into account.
 	Agents func(context.Context) ([]futago.AgentStatus, error)
 	// Require fails, naming the manager to upgrade, unless the cluster has a version.
 	Require func(context.Context, clusterversion.Version) error
 }
 
+// catalog returns the catalog that plans the request's change.
+func (e Editor) catalog() resource.Catalog {
+	c := Of(e.Replica, e.Keys)
+	c.Request = *e.Request
+	return c
+}
+
 // Change commits the change that build returns, which it calls for each attempt.
 func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.Context) (resource.Change, error)) (out resource.Outcome, _ error) {
-	request := resource.RequestOf(ctx)
+	request := e.Request
 	err := e.edit(ctx, func(ctx context.Context, repeated bool) (p plan, _ error) {
 		if repeated && k.Describe().OwnRoutes {
 			return p, nil
@@ -98,7 +107,7 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 		if err := e.adoptDependencies(ctx, k, &c); err != nil {
 			return p, err
 		}
-		catalog := Of(e.Replica, e.Keys)
+		catalog := e.catalog()
 		catalog.Now = e.Now()
 		p.batch, out, err = catalog.Plan(ctx, k, c)
 		p.notes, p.removal = append(kept.Warnings, out.Notes...), c.Remove != ""
@@ -154,12 +163,17 @@ type stamp struct{ step, repository, beside uint64 }
 
 func stampOf(ctx context.Context, r *task.Replica) (stamp, error) {
 	b, err := record.Begin(ctx, r.Records(), record.Configuration)
-	s := stamp{step: b.Step, repository: r.Machine.Index().Revision()}
-	beside := resource.RequestOf(ctx).Beside
-	if err == nil && beside != nil {
-		b, err = record.Begin(ctx, r.Records(), beside.Sequence)
-		s.beside = b.Step
+	return stamp{step: b.Step, repository: r.Machine.Index().Revision()}, err
+}
+
+// stamp also covers the sequence that the request writes beside its change.
+func (e Editor) stamp(ctx context.Context) (stamp, error) {
+	s, err := stampOf(ctx, e.Replica)
+	if err != nil || e.Request.Beside == nil {
+		return s, err
 	}
+	b, err := record.Begin(ctx, e.Replica.Records(), e.Request.Beside.Sequence)
+	s.beside = b.Step
 	return s, err
 }
 
@@ -167,19 +181,16 @@ func (e Editor) edit(ctx context.Context, prepare func(ctx context.Context, repe
 	return e.InTurn(ctx, func(ctx context.Context) error { return e.attempts(ctx, prepare) })
 }
 
-// turnKey marks a context whose request holds the turn.
-type turnKey struct{}
-
 // InTurn runs f while no other change of this manager is in progress. The changes that f makes
-// with its context do not wait again.
+// for the same request do not wait again.
 func (e Editor) InTurn(ctx context.Context, f func(context.Context) error) error {
-	if ctx.Value(turnKey{}) != nil {
+	if e.Request.HoldsTurn {
 		return f(ctx)
 	}
 	ctx, cancel := context.WithTimeout(ctx, editTimeout)
 	defer cancel()
 	if e.AwaitLeader != nil {
-		if err := e.AwaitLeader(ctx); err != nil {
+		if err := e.AwaitLeader(ctx, e.Request.DryRun); err != nil {
 			return err
 		}
 	}
@@ -189,7 +200,9 @@ func (e Editor) InTurn(ctx context.Context, f func(context.Context) error) error
 	case <-ctx.Done():
 		return futago.Errorf(futago.CodeUnavailable, "too many configuration changes are waiting").WithAction("try again")
 	}
-	err := f(context.WithValue(ctx, turnKey{}, true))
+	e.Request.HoldsTurn = true
+	defer func() { e.Request.HoldsTurn = false }()
+	err := f(ctx)
 	if futago.CodeOf(err) == futago.CodeInternal && errors.Is(err, context.DeadlineExceeded) {
 		return futago.Errorf(futago.CodeUnavailable, "the change timed out after %s", editTimeout).WithAction("try again, with fewer objects at a time")
 	}
@@ -197,9 +210,9 @@ func (e Editor) InTurn(ctx context.Context, f func(context.Context) error) error
 }
 
 func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, repeated bool) (plan, error)) error {
-	request := resource.RequestOf(ctx)
+	request := e.Request
 	for try := byte(0); ; try++ {
-		before, err := stampOf(ctx, e.Replica)
+		before, err := e.stamp(ctx)
 		if err != nil {
 			return err
 		}
@@ -257,7 +270,7 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 			return err
 		}
 		// The first refusal may be the remembered one of an earlier request with this ID.
-		if after, failure := stampOf(ctx, e.Replica); failure != nil || after == before && try > 0 {
+		if after, failure := e.stamp(ctx); failure != nil || after == before && try > 0 {
 			return err
 		}
 	}

@@ -27,7 +27,7 @@ func (e Editor) idFor(did effect.Effect) command.ID {
 
 // recall reports whether the request was applied before, and records the effect that it had.
 func (e Editor) recall(ctx context.Context) (bool, error) {
-	recorder := effect.RecorderOf(ctx)
+	recorder := e.Request.Effect
 	if recorder == nil {
 		return e.Replica.Store.Remembered(ctx, e.ID)
 	}
@@ -45,11 +45,11 @@ func (e Editor) recall(ctx context.Context) (bool, error) {
 
 // commitAndRecord commits a plan that makes these changes.
 func (e Editor) commitAndRecord(ctx context.Context, p plan, changes []effect.Change, try byte) error {
-	recorder := effect.RecorderOf(ctx)
+	recorder := e.Request.Effect
 	if recorder != nil {
 		e.ID = e.idFor(recorder.Judge(changes))
 	}
-	err := e.Budget.spend(ctx, e.Replica, p, func() error { return e.commit(ctx, p, try) })
+	err := e.Budget.spend(ctx, e.Replica, e.Request, p, func() error { return e.commit(ctx, p, try) })
 	if err == nil && recorder != nil {
 		recorder.Record(changes, p.dryRun)
 		recorder.RecordLosses(p.losses)
@@ -66,7 +66,7 @@ type rewrite struct {
 
 // changesOf returns what a plan does to configuration objects, if the request records that.
 func (e Editor) changesOf(ctx context.Context, p plan) (changes []effect.Change, _ error) {
-	recorder := effect.RecorderOf(ctx)
+	recorder := e.Request.Effect
 	if recorder == nil {
 		return nil, nil
 	}
@@ -89,7 +89,7 @@ func (e Editor) rewritesOf(ctx context.Context, p plan) (list []rewrite, _ error
 	if p.repository != nil {
 		list = e.repositoryRewrites(p.repository.Change)
 	}
-	catalog := Of(e.Replica, e.Keys)
+	catalog := e.catalog()
 	for _, w := range p.batch.Writes {
 		k := catalog.KindOf(w)
 		if k == nil { // state that goes with an object

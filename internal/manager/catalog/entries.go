@@ -91,7 +91,7 @@ func (e Editor) introduceGroups(ctx context.Context, parts []command.Proposal) (
 // commit proposes a plan. It is one atomic entry, which apply refuses
 // if any configuration has changed since the plan was made.
 func (e Editor) commit(ctx context.Context, p plan, try byte) error {
-	version, c, b := e.Replica.Machine.Version(), Of(e.Replica, e.Keys), p.batch
+	version, c, b := e.Replica.Machine.Version(), e.catalog(), p.batch
 	var parts []command.Proposal
 	b.Writes = nil
 	for _, w := range p.batch.Writes {
@@ -108,7 +108,7 @@ func (e Editor) commit(ctx context.Context, p plan, try byte) error {
 		if k == nil {
 			continue
 		}
-		if writing := resource.RequestOf(ctx).Writing; writing != nil && !p.dryRun {
+		if writing := e.Request.Writing; writing != nil && !p.dryRun {
 			writing(ctx, k, w.Name)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/monitoring/templates"
@@ -19,8 +20,8 @@ import (
 )
 
 func (d declared) try(k resource.Kind, c resource.Change) error {
-	_, err := d.send(func(ctx context.Context) error {
-		_, err := d.Editor().Change(ctx, k, func(context.Context) (resource.Change, error) { return c, nil })
+	_, err := d.send(func(editor catalog.Editor) error {
+		_, err := editor.Change(d.Context(), k, func(context.Context) (resource.Change, error) { return c, nil })
 		return err
 	})
 	return err

@@ -44,7 +44,8 @@ func (o *owners) serve(w http.ResponseWriter, r *http.Request) {
 		request.Assumed = append(request.Assumed, resource.Target{Class: class, Name: name})
 	}
 	var recorder effect.Recorder
-	reply, err := o.answer(effect.WithRecorder(resource.WithRequest(r.Context(), request), &recorder), r)
+	request.Effect = &recorder
+	reply, err := o.answer(r.Context(), editorFor(o.Editor(), request), r)
 	if err == nil && r.Method != http.MethodGet && strings.Contains(r.Header.Get("Accept"), effect.MediaType) {
 		w.Header().Set("Content-Type", effect.MediaType)
 		recorder.Report.Result = reply
@@ -72,17 +73,17 @@ func replyWith[T any](v T, err error) ([]byte, error) {
 	return json.Marshal(v)
 }
 
-func (o *owners) answer(ctx context.Context, r *http.Request) ([]byte, error) {
+func (o *owners) answer(ctx context.Context, editor catalog.Editor, r *http.Request) ([]byte, error) {
 	body, _ := io.ReadAll(r.Body)
 	switch r.Method + " " + r.URL.Path {
 	case "GET /api/v1/repository":
 		return json.Marshal(o.Replica().Machine.Index().Repository())
 	case "PUT /api/v1/repository":
-		return replyWith(o.Editor().ChangeRepository(ctx, importing(string(body), false)))
+		return replyWith(editor.ChangeRepository(ctx, importing(string(body), false)))
 	case "POST /api/v1/repository/removals":
 		var ids []futago.FacilityID
 		_ = json.Unmarshal(body, &ids)
-		return replyWith(o.Editor().ChangeRepository(ctx, func(e *node.Edit) (err error) {
+		return replyWith(editor.ChangeRepository(ctx, func(e *node.Edit) (err error) {
 			for i := 0; err == nil && i < len(ids); i++ {
 				err = e.Remove(ids[i])
 			}
@@ -108,7 +109,7 @@ func (o *owners) answer(ctx context.Context, r *http.Request) ([]byte, error) {
 	default:
 		_ = json.Unmarshal(body, &change.Set)
 	}
-	out, err := o.Editor().Change(ctx, kinds.At(path), func(context.Context) (resource.Change, error) { return change, nil })
+	out, err := editor.Change(ctx, kinds.At(path), func(context.Context) (resource.Change, error) { return change, nil })
 	return replyWith(out.Objects, err)
 }
 

@@ -90,7 +90,7 @@ func (e Editor) lossesOf(ctx context.Context, p plan) ([]effect.Loss, error) {
 			return nil, err
 		}
 	}
-	mayRead := resource.RequestOf(ctx).MayRead
+	mayRead := e.Request.MayRead
 	return slices.DeleteFunc(x.losses, func(l effect.Loss) bool {
 		return mayRead != nil && permissionOf[l.Kind] != "" && !mayRead(permissionOf[l.Kind])
 	}), nil

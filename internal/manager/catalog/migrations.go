@@ -22,9 +22,12 @@ var SealCredentials = task.Migration{Name: "embedded credentials", Version: clus
 const rewriteBatchBytes = 256 << 10
 
 func editorOf(m task.Migrating) Editor {
-	return Editor{Replica: m.Replica, Keys: m.Keys, Propose: func(ctx context.Context, id command.ID, p command.Proposal) error {
-		return m.Env.Propose(ctx, m.Replica, id, p)
-	}}
+	return Editor{
+		Request: new(resource.Request), Replica: m.Replica, Keys: m.Keys,
+		Propose: func(ctx context.Context, id command.ID, p command.Proposal) error {
+			return m.Env.Propose(ctx, m.Replica, id, p)
+		},
+	}
 }
 
 // SealCredentials rewrites the objects that have credentials in clear. A kind that fails holds up no other.
@@ -42,7 +45,7 @@ func (e Editor) sealKind(ctx context.Context, kind resource.Kind) error {
 	if err != nil {
 		return err
 	}
-	docs, err := Of(e.Replica, e.Keys).SealStored(ctx, kind)
+	docs, err := e.catalog().SealStored(ctx, kind)
 	if err != nil {
 		return err
 	}

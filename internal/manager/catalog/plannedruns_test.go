@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/raftfsm/command"
@@ -48,8 +49,8 @@ func TestChangeNamesThePlannedRunsThatItEnds(t *testing.T) {
 			}
 			o.Must(o.Propose(&command.StepTrigger{State: state}))
 			o.rehearses = true
-			warnings, err := o.request(func(ctx context.Context) error {
-				_, err := o.Editor().Change(ctx, c.kind, func(context.Context) (resource.Change, error) { return c.change, nil })
+			warnings, err := o.request(func(editor catalog.Editor) error {
+				_, err := editor.Change(o.Context(), c.kind, func(context.Context) (resource.Change, error) { return c.change, nil })
 				return err
 			})
 			o.Must(err)

@@ -38,7 +38,7 @@ func checkRelayedMonitors(writes []record.Doc, mayWrite func(resource.Info) erro
 // checkRelays refuses a change of a relay, or of a node's relay, from a caller who may not write
 // monitors and credentials.
 func (e Editor) checkRelays(ctx context.Context, x *node.Index, c futago.RepositoryChange) error {
-	mayWrite := resource.RequestOf(ctx).MayWrite
+	mayWrite := e.Request.MayWrite
 	if mayWrite == nil {
 		return nil
 	}

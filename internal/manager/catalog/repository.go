@@ -70,7 +70,7 @@ func (e Editor) planSite(ctx context.Context, x *node.Index, draft *node.Edit, w
 
 // checkChange refuses a change of nodes and scopes that the caller may not make.
 func (e Editor) checkChange(ctx context.Context, x *node.Index, c futago.RepositoryChange) error {
-	mayWrite := resource.RequestOf(ctx).MayWrite
+	mayWrite := e.Request.MayWrite
 	if mayWrite != nil {
 		if err := mayWrite(kinds.Nodes.Info); err != nil {
 			return err
@@ -79,12 +79,12 @@ func (e Editor) checkChange(ctx context.Context, x *node.Index, c futago.Reposit
 	if err := checkNodeTargets(x, c.Nodes); err != nil {
 		return err
 	}
-	return cmp.Or(e.checkRelays(ctx, x, c), checkCredentialTargets(ctx, x, c))
+	return cmp.Or(e.checkRelays(ctx, x, c), e.checkCredentialTargets(x, c))
 }
 
 // planObjects plans the objects of templates, and then what removals and departures do to all objects.
 func (e Editor) planObjects(ctx context.Context, x *node.Index, c futago.RepositoryChange, differences []node.Difference, writes *templates.Writes) (*overlay, error) {
-	request := resource.RequestOf(ctx)
+	request := e.Request
 	options := resource.Change{Force: request.Force, MayWrite: request.MayWrite, Assumed: request.Assumed, By: e.By}
 	o := e.newOverlay(x, c)
 	if err := o.addWrites(ctx, writes, options); err != nil {
@@ -110,7 +110,7 @@ func (e Editor) planObjects(ctx context.Context, x *node.Index, c futago.Reposit
 			return nil, err
 		}
 	}
-	notes, err := Of(e.Replica, e.Keys).Departures(ctx, kinds.Departures(x, c), options)
+	notes, err := e.catalog().Departures(ctx, kinds.Departures(x, c), options)
 	o.notes = append(notes, o.notes...)
 	return o, err
 }

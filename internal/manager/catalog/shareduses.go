@@ -34,7 +34,7 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 	}
 	w.Warnings = append(w.Warnings, templates.Adopt(s.all, s.Site, list)...)
 	survey := templates.NewSurvey(s.all, s.Site)
-	request := resource.RequestOf(ctx)
+	request := e.Request
 	whole := c.IfMatch != "" || request.Merged
 	c.Set = slices.Clone(c.Set)
 	for i := range list {
@@ -50,7 +50,7 @@ func (e Editor) addDisplaced(ctx context.Context, p *plan, w *templates.Writes) 
 	if err := o.add(p.batch, resource.Outcome{}, nil); err != nil {
 		return err
 	}
-	options := resource.Change{MayWrite: resource.RequestOf(ctx).MayWrite, By: e.By}
+	options := resource.Change{MayWrite: e.Request.MayWrite, By: e.By}
 	err := o.addWrites(ctx, w, options)
 	p.batch = o.batch
 	return err

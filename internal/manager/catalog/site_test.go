@@ -106,8 +106,13 @@ func newSite(t *testing.T) site {
 	return s
 }
 
+func editorFor(e catalog.Editor, r *resource.Request) catalog.Editor {
+	e.Request = r
+	return e
+}
+
 func (s site) change(e catalog.Editor, r *resource.Request, k resource.Kind, c resource.Change) error {
-	_, err := e.Change(resource.WithRequest(s.Context(), r), k, func(context.Context) (resource.Change, error) { return c, nil })
+	_, err := editorFor(e, r).Change(s.Context(), k, func(context.Context) (resource.Change, error) { return c, nil })
 	return err
 }
 
@@ -119,7 +124,7 @@ func (s site) remove(r *resource.Request, k resource.Kind, name string) error {
 	if k != kinds.Nodes && k != kinds.Scopes {
 		return s.change(s.Editor(), r, k, resource.Change{Remove: name})
 	}
-	_, err := s.Editor().ChangeRepository(resource.WithRequest(s.Context(), r), func(e *node.Edit) error { return e.Remove(futago.FacilityID(name)) })
+	_, err := editorFor(s.Editor(), r).ChangeRepository(s.Context(), func(e *node.Edit) error { return e.Remove(futago.FacilityID(name)) })
 	return err
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
@@ -245,8 +246,8 @@ func (o *owners) applyTwice(api *client.Client, files map[string][]byte, prune b
 
 func (o *owners) update(in templates.TemplateUpdate) string {
 	o.Helper()
-	warnings, err := o.request(func(ctx context.Context) error {
-		_, err := o.Editor().UpdateTemplate(ctx, in)
+	warnings, err := o.request(func(editor catalog.Editor) error {
+		_, err := editor.UpdateTemplate(o.Context(), in)
 		return err
 	})
 	o.Must(err)

@@ -1,7 +1,6 @@
 package catalog_test
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -11,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -41,8 +41,8 @@ func (o *owners) members(scope futago.FacilityID) string {
 
 func (o *owners) intend(in templates.TemplateIntent) string {
 	o.Helper()
-	warnings, err := o.request(func(ctx context.Context) error {
-		_, err := o.Editor().UseTemplate(ctx, in)
+	warnings, err := o.request(func(editor catalog.Editor) error {
+		_, err := editor.UseTemplate(o.Context(), in)
 		return err
 	})
 	o.Must(err)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
@@ -95,9 +96,9 @@ func TestExportWithANewMemberOnANewCluster(t *testing.T) {
 
 func TestMonitorsOfARemovedTemplateCanBeDropped(t *testing.T) {
 	d := newDeclared(t)
-	_, err := d.send(func(ctx context.Context) error {
-		resource.RequestOf(ctx).Assumed = []resource.Target{templates.Planned}
-		_, err := d.Editor().Change(ctx, templates.Templates, func(context.Context) (resource.Change, error) { return resource.Change{Remove: "own"}, nil })
+	_, err := d.send(func(editor catalog.Editor) error {
+		editor.Request.Assumed = []resource.Target{templates.Planned}
+		_, err := editor.Change(d.Context(), templates.Templates, func(context.Context) (resource.Change, error) { return resource.Change{Remove: "own"}, nil })
 		return err
 	})
 	d.Must(err)

@@ -14,7 +14,7 @@ import (
 
 // addPlanInputs adds what a plan needs besides the stored configuration.
 func (e Editor) addPlanInputs(ctx context.Context, s *templates.Site, needsAgents bool) (err error) {
-	request := resource.RequestOf(ctx)
+	request := e.Request
 	s.ExpectedAgents, s.Declarative = request.ExpectedAgents, request.Declarative
 	s.AssumesTemplates = slices.Contains(request.Assumed, resource.Anything)
 	if needsAgents && e.Agents != nil {

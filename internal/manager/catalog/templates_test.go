@@ -42,14 +42,14 @@ func newOwners(t *testing.T) *owners {
 	return o
 }
 
-func (o *owners) request(change func(context.Context) error) (warnings string, _ error) {
+func (o *owners) request(change func(catalog.Editor) error) (warnings string, _ error) {
 	o.Helper()
 	request, before := &resource.Request{}, o.entries
 	dryRun := &resource.Request{DryRun: true}
 	if o.rehearses {
-		_ = change(resource.WithRequest(o.Context(), dryRun)) // the real run returns it
+		_ = change(editorFor(o.Editor(), dryRun)) // the real run returns it
 	}
-	err := change(resource.WithRequest(o.Context(), request))
+	err := change(editorFor(o.Editor(), request))
 	if o.rehearses && !slices.Equal(dryRun.Notes, request.Notes) {
 		o.Errorf("the dry run warns %q, and the real run %q", dryRun.Notes, request.Notes)
 	}
@@ -62,8 +62,8 @@ func (o *owners) request(change func(context.Context) error) (warnings string, _
 }
 
 func (o *owners) tryEdit(edit func(*node.Edit) error) (string, error) {
-	return o.request(func(ctx context.Context) error {
-		_, err := o.Editor().ChangeRepository(ctx, edit)
+	return o.request(func(editor catalog.Editor) error {
+		_, err := editor.ChangeRepository(o.Context(), edit)
 		return err
 	})
 }
@@ -87,8 +87,8 @@ func importing(doc string, prune bool) func(*node.Edit) error {
 
 func (o *owners) use(template, node string, action templates.Action, values futago.TemplateValues) string {
 	o.Helper()
-	warnings, err := o.request(func(ctx context.Context) error {
-		_, err := o.Editor().UseTemplate(ctx, templates.TemplateIntent{Template: template, Names: []string{node}, Action: action, Values: values})
+	warnings, err := o.request(func(editor catalog.Editor) error {
+		_, err := editor.UseTemplate(o.Context(), templates.TemplateIntent{Template: template, Names: []string{node}, Action: action, Values: values})
 		return err
 	})
 	o.Must(err)
@@ -97,8 +97,8 @@ func (o *owners) use(template, node string, action templates.Action, values futa
 
 func (o *owners) setMonitor(doc, ifMatch string) string {
 	o.Helper()
-	warnings, err := o.request(func(ctx context.Context) error {
-		_, err := o.Editor().Change(ctx, monitoring.Monitors, func(context.Context) (resource.Change, error) {
+	warnings, err := o.request(func(editor catalog.Editor) error {
+		_, err := editor.Change(o.Context(), monitoring.Monitors, func(context.Context) (resource.Change, error) {
 			return resource.Change{Set: []json.RawMessage{json.RawMessage(doc)}, IfMatch: ifMatch}, nil
 		})
 		return err

@@ -15,7 +15,7 @@ import (
 // usersOfScope is [templates.ScopeUsers] for the stored configuration.
 func (e Editor) usersOfScope(ctx context.Context, template futago.FacilityID) ([]string, error) {
 	linksTo := func(scope futago.FacilityID) ([]resource.Link, error) {
-		return Of(e.Replica, e.Keys).Users(ctx, kinds.Scopes, string(scope))
+		return e.catalog().Users(ctx, kinds.Scopes, string(scope))
 	}
 	ownerOf := func(l resource.Link) string { return e.ownerOf(ctx, l) }
 	return templates.ScopeUsers(e.Replica.Machine.Index(), template, linksTo, ownerOf)
@@ -41,7 +41,7 @@ func (e Editor) inUse(ctx context.Context) func(resource.Target) bool {
 			users, err := e.usersOfScope(ctx, futago.FacilityID(t.Name))
 			return err != nil || len(users) > 0
 		}
-		links, err := Of(e.Replica, e.Keys).Users(ctx, monitoring.Monitors, t.Name)
+		links, err := e.catalog().Users(ctx, monitoring.Monitors, t.Name)
 		return err != nil || slices.ContainsFunc(links, func(l resource.Link) bool { return !l.Pattern && e.ownerOf(ctx, l) == "" })
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
@@ -276,8 +277,8 @@ func TestRemovedNodeThatARuleBringsBack(t *testing.T) {
 		editor.Agents = func(context.Context) ([]futago.AgentStatus, error) {
 			return decode[[]futago.AgentStatus](t, `[{"id":"a1","connected":true,"host_names":["old1"],"addresses":["192.0.2.7"],"platform":"linux","serves":["old1"]}]`), nil
 		}
-		warnings, err := o.request(func(ctx context.Context) error {
-			_, err := editor.ChangeRepository(ctx, func(e *node.Edit) error { return e.Remove("old1") })
+		warnings, err := o.request(func(editor catalog.Editor) error {
+			_, err := editor.ChangeRepository(o.Context(), func(e *node.Edit) error { return e.Remove("old1") })
 			return err
 		})
 		o.Must(err)

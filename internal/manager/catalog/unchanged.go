@@ -25,7 +25,7 @@ var sealedText = lazy.MustCompile(futago.SealedPrefix + `[A-Za-z0-9+/]+`)
 // Other kinds have no revision, and keep their sealed text. A PUT of settings is a compare-and-swap.
 func (e Editor) withoutUnchanged(ctx context.Context, k resource.Kind, writes []record.Doc) (changed []record.Doc, _ error) {
 	info := k.Describe()
-	swapsSettings := info.Only != "" && !resource.RequestOf(ctx).Merged
+	swapsSettings := info.Only != "" && !e.Request.Merged
 	if !info.OwnRoutes || swapsSettings {
 		return writes, nil
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
@@ -17,8 +18,8 @@ import (
 // setSite sends an intent for one web site.
 func (o *owners) setSite(node string, in templates.TemplateIntent) error {
 	in.Template, in.Names = "web-site", []string{node}
-	_, err := o.request(func(ctx context.Context) error {
-		_, err := o.Editor().UseTemplate(ctx, in)
+	_, err := o.request(func(editor catalog.Editor) error {
+		_, err := editor.UseTemplate(o.Context(), in)
 		return err
 	})
 	return err
@@ -108,8 +109,8 @@ func TestSitePasswordIsKeptOnlyForItsTarget(t *testing.T) {
 		`"http":{"steps":[{"url":"{{node.url}}"}]},"uses":[{"node":"shop",` + own + `}]`:                             "single HTTP request",
 	} {
 		doc := json.RawMessage(`{"name":"web-page","on":"web-site",` + fields + `}`)
-		_, err := o.request(func(ctx context.Context) error {
-			_, err := o.Editor().Change(ctx, monitoring.Monitors, func(context.Context) (resource.Change, error) {
+		_, err := o.request(func(editor catalog.Editor) error {
+			_, err := editor.Change(o.Context(), monitoring.Monitors, func(context.Context) (resource.Change, error) {
 				return resource.Change{Set: []json.RawMessage{doc}}, nil
 			})
 			return err

@@ -128,7 +128,7 @@ func (e Editor) twinsOf(ctx context.Context, added *futago.Trigger) (notes []str
 	stored, err := e.Replica.Store.Triggers(ctx)
 	for _, t := range stored {
 		sameFiles := t.File != nil && t.File.On == added.File.On && t.File.Path == added.File.Path
-		isPruned := slices.Contains(resource.RequestOf(ctx).Assumed, resource.Target{Class: kinds.PrunedTrigger, Name: t.Name})
+		isPruned := e.Request.Assumes(resource.Target{Class: kinds.PrunedTrigger, Name: t.Name})
 		if sameFiles && !t.Disabled && !isPruned {
 			notes = append(notes, fact.Text(workfact.AlsoWatched.New(t.Name, t.File.Path)))
 		}

@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/text/human"
@@ -150,7 +149,7 @@ func (s Alerts) requestOfAlerts(ctx context.Context, a service.Actor, req alert.
 		return 0, err
 	}
 	if len(givenUp) > 0 {
-		warning.Add(ctx, fact.Text(work.GivenUp(givenUp)))
+		a.Request.Note(fact.Text(work.GivenUp(givenUp)))
 	}
 	if l := s.Term(); l != nil {
 		l.Alerts.Wake()

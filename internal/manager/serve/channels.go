@@ -22,7 +22,7 @@ import (
 const channelTestTimeout = 12 * time.Second
 
 // TestChannel sends a test message from this manager, bypassing the outbox. If a stored channel passes, it sends what waits.
-func (s Alerts) TestChannel(ctx context.Context, name string, draft json.RawMessage) error {
+func (s Alerts) TestChannel(ctx context.Context, a service.Actor, name string, draft json.RawMessage) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return err
@@ -49,7 +49,9 @@ func (s Alerts) TestChannel(ctx context.Context, name string, draft json.RawMess
 	}
 	sending, cancel := context.WithTimeout(ctx, channelTestTimeout)
 	defer cancel()
-	if err := s.Courier.Test(sending, &c); err != nil {
+	warnings, err := s.Courier.Test(sending, &c)
+	a.Request.Note(warnings...)
+	if err != nil {
 		return futago.Errorf(futago.CodeConflict, "channel %q failed from manager %s: %v", name, s.Env.Member, err)
 	}
 	if isStored && replica.Machine.Version() >= clusterversion.V9 {

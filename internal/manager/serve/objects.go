@@ -49,8 +49,8 @@ func (s Objects) ChangeObjects(ctx context.Context, a service.Actor, k resource.
 	return out.Objects, err
 }
 
-func (s Objects) InTurn(ctx context.Context, f func(context.Context) error) error {
-	e, err := s.Editor(service.Actor{})
+func (s Objects) InTurn(ctx context.Context, a service.Actor, f func(context.Context) error) error {
+	e, err := s.Editor(a)
 	if err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func (s Objects) CatchUp(ctx context.Context) error {
 	if s.AwaitLeader == nil {
 		return nil
 	}
-	return s.AwaitLeader(ctx)
+	return s.AwaitLeader(ctx, false)
 }
 
 func (s Objects) Horizons(ctx context.Context) (retention.Horizons, error) {

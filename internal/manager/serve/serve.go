@@ -39,7 +39,7 @@ type Host struct {
 	// Turn, Budget and AwaitLeader are those of each [catalog.Editor].
 	Turn        chan struct{}
 	Budget      *catalog.Budget
-	AwaitLeader func(context.Context) error
+	AwaitLeader func(ctx context.Context, dryRun bool) error
 
 	// Term returns nil unless this manager acts as the leader.
 	Term func() *term.Term
@@ -110,6 +110,7 @@ func (s *Host) Editor(a service.Actor) (catalog.Editor, error) {
 		return catalog.Editor{}, err
 	}
 	return catalog.Editor{
+		Request: cmp.Or(a.Request, new(resource.Request)),
 		Replica: replica, Keys: s.Keys, Now: s.Env.Now, Turn: s.Turn, Budget: s.Budget,
 		By: a.Name, ID: a.Proposal, Require: s.RequireVersion, AwaitLeader: s.AwaitLeader, Agents: s.AgentList,
 		Propose: func(ctx context.Context, id command.ID, p command.Proposal) error {

@@ -3,7 +3,6 @@
 package effect
 
 import (
-	"context"
 	"encoding/json"
 	"slices"
 )
@@ -94,17 +93,4 @@ func (r *Recorder) Record(changes []Change, dryRun bool) {
 	r.Report.Changes = append(r.Report.Changes, changes...)
 	r.Report.Effect = r.Judge(r.Report.Changes)
 	r.Report.DryRun = dryRun
-}
-
-type recorderKey struct{}
-
-// WithRecorder has the changes that are made with the returned context recorded in r, which may be nil.
-func WithRecorder(ctx context.Context, r *Recorder) context.Context {
-	return context.WithValue(ctx, recorderKey{}, r)
-}
-
-// RecorderOf returns the context's recorder, or nil.
-func RecorderOf(ctx context.Context) *Recorder {
-	r, _ := ctx.Value(recorderKey{}).(*Recorder)
-	return r
 }

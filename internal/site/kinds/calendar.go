@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago/internal/calendar"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/textfile"
 )
@@ -31,7 +30,7 @@ var Calendars = resource.Declare(resource.Declaration[futago.Calendar]{
 		_, err := calendar.Compile(all)
 		return err
 	},
-	CheckAll: func(_ context.Context, _ record.Reader, before, after []futago.Calendar, changed int) ([]string, error) {
+	CheckAll: func(_ context.Context, _ resource.Catalog, before, after []futago.Calendar, changed int) ([]string, error) {
 		compiled, err := calendar.Compile(after)
 		for i := 0; err == nil && i < changed; i++ {
 			c := &after[i]

@@ -15,7 +15,7 @@ import (
 
 // CheckFenced refuses a group that gains a shared disk on one of the virtual hosts, unless that has a fence device or
 // the group accepts the risk. A paused host does not notice that its lease has ended.
-func CheckFenced(ctx context.Context, r record.Reader, groups []futago.Group, virtual []futago.MemberID) error {
+func CheckFenced(ctx context.Context, r record.Reader, request *resource.Request, groups []futago.Group, virtual []futago.MemberID) error {
 	for i := 0; len(virtual) > 0 && i < len(groups); i++ {
 		g := &groups[i]
 		old, _, errOld := storedGroups.Get(ctx, r, g.Name)
@@ -35,7 +35,7 @@ func CheckFenced(ctx context.Context, r record.Reader, groups []futago.Group, vi
 			continue
 		}
 		for _, host := range hosts {
-			isPlanned := slices.Contains(resource.RequestOf(ctx).Assumed, resource.Target{Class: fence.FencedHost, Name: string(host)})
+			isPlanned := request.Assumes(resource.Target{Class: fence.FencedHost, Name: string(host)})
 			if slices.Contains(virtual, host) && len(fence.Of(devices, host)) == 0 && !isPlanned {
 				return inputfact.UnfencedGroup.Error(futago.CodeInvalid, g.Name, disk, host)
 			}

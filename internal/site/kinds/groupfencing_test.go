@@ -7,6 +7,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/record/recordtest"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
 )
@@ -44,7 +45,7 @@ func TestSharedDiskOnVirtualHostsNeedsFencing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := kinds.CheckFenced(t.Context(), &log, []futago.Group{g}, c.virtual); (err != nil) != c.isRefused {
+		if err := kinds.CheckFenced(t.Context(), &log, new(resource.Request), []futago.Group{g}, c.virtual); (err != nil) != c.isRefused {
 			t.Errorf("%s: got %v", name, err)
 		}
 	}

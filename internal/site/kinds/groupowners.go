@@ -21,16 +21,19 @@ const PrunedTrigger = "pruned-trigger"
 
 // checkOwners refuses a change after which a disk, unit or address has a new second owner, or runs on both hosts.
 // It warns of what the changed groups may share.
-func checkOwners(ctx context.Context, r record.Reader, before, after []futago.Group, changed int) (warnings []string, _ error) {
+func checkOwners(ctx context.Context, c resource.Catalog, before, after []futago.Group, changed int) (warnings []string, _ error) {
 	hosts := map[string]futago.MemberID{}
-	states, err := groupStates.Scan(ctx, r, record.Range{})
+	states, err := groupStates.Scan(ctx, c.Reader, record.Range{})
 	if err != nil {
 		return nil, err
 	}
 	for _, s := range states {
 		hosts[s.Group] = s.Host
 	}
-	goes := func(g futago.Group) bool { return isPruned(ctx, g.Name) && hosts[g.Name] == "" }
+	goes := func(g futago.Group) bool {
+		isPruned := c.Request.Assumes(resource.Target{Class: PrunedGroup, Name: g.Name})
+		return isPruned && hosts[g.Name] == ""
+	}
 	after = slices.Concat(after[:changed], slices.DeleteFunc(after[changed:], goes))
 	had := map[string][]groupdef.Thing{}
 	for i := range before {
@@ -74,10 +77,6 @@ func checkHandovers(before, changed []futago.Group, had map[string][]groupdef.Th
 		}
 	}
 	return nil
-}
-
-func isPruned(ctx context.Context, group string) bool {
-	return slices.Contains(resource.RequestOf(ctx).Assumed, resource.Target{Class: PrunedGroup, Name: group})
 }
 
 // sharingWarnings names, for each of the first groups, a resource that another group controls too.

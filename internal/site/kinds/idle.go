@@ -29,8 +29,8 @@ func init() {
 // idleChannel warns of a channel on a site without routes.
 func idleChannel(ctx context.Context, c resource.Catalog, channel *notify.Channel) string {
 	routes, err := c.Reader.Scan(ctx, alert.Routes.Class, record.Range{Limit: 1})
-	expectsRoute := slices.ContainsFunc(resource.RequestOf(ctx).Assumed, func(t resource.Target) bool { return t.Class == alert.Routes.Class })
-	getsRoute := slices.ContainsFunc(resource.RequestOf(ctx).Along, func(o resource.Objects) bool { return o.Kind == alert.Routes })
+	expectsRoute := slices.ContainsFunc(c.Request.Assumed, func(t resource.Target) bool { return t.Class == alert.Routes.Class })
+	getsRoute := slices.ContainsFunc(c.Request.Along, func(o resource.Objects) bool { return o.Kind == alert.Routes })
 	if err != nil || len(routes) > 0 || expectsRoute || getsRoute || channel.Heartbeat != nil {
 		return ""
 	}

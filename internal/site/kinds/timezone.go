@@ -34,12 +34,12 @@ var Sites = resource.Declare(resource.Declaration[sitezone.Site]{
 		}
 		return nil
 	},
-	CheckAll: func(ctx context.Context, r record.Reader, before, after []sitezone.Site, _ int) ([]string, error) {
+	CheckAll: func(ctx context.Context, c resource.Catalog, before, after []sitezone.Site, _ int) ([]string, error) {
 		was := append(before, sitezone.Site{TimeZone: "UTC"})[0].TimeZone
 		if len(after) == 0 || after[0].TimeZone == was {
 			return nil, nil
 		}
-		names, err := schedulesWithoutZone(ctx, r)
+		names, err := schedulesWithoutZone(ctx, c.Reader)
 		if len(names) == 0 {
 			return nil, err
 		}

@@ -85,6 +85,15 @@ type Actor struct {
 	Claim *command.Claim
 	// Repeated says that the request has taken effect before, under that claim.
 	Repeated bool
+	// Request has the options of a change, and collects its warnings and effects. Every client's
+	// actor has one. A manager's own change may have none.
+	Request *resource.Request
+}
+
+// Trying returns the actor of a dry run on behalf of a.
+func (a Actor) Trying() Actor {
+	a.Request = a.Request.Trial()
+	return a
 }
 
 // Releasing returns an actor whose change frees its key, because the request has had no effect.
@@ -108,8 +117,8 @@ type Objects interface {
 	GetObject(ctx context.Context, k resource.Kind, name string) (resource.Object, error)
 	ChangeObjects(ctx context.Context, a Actor, k resource.Kind, c resource.Change) ([]resource.Object, error)
 	// InTurn runs f while no other change of this manager is in progress, so that it can read
-	// objects and write them back.
-	InTurn(ctx context.Context, f func(context.Context) error) error
+	// objects and write them back. The changes that f makes must have the same actor.
+	InTurn(ctx context.Context, a Actor, f func(context.Context) error) error
 	// CatchUp returns once this manager has all that the leader has confirmed.
 	CatchUp(ctx context.Context) error
 	// References returns the references to an object, or without a kind those that lead nowhere.
@@ -162,7 +171,7 @@ type Alerts interface {
 	OperateAlerts(ctx context.Context, a Actor, op alert.Operation) (changed int, _ error)
 	AcknowledgeByLink(ctx context.Context, a Actor, id uint64, owner string) error
 	// TestChannel tests the stored channel, or a draft unless that is nil.
-	TestChannel(ctx context.Context, name string, draft json.RawMessage) error
+	TestChannel(ctx context.Context, a Actor, name string, draft json.RawMessage) error
 	// Delivered is [alert.Delivered].
 	Delivered(ctx context.Context, channels []string) (map[string]bool, error)
 	ChannelStatus(ctx context.Context) ([]alert.ChannelStatus, error)

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/job/server/jobservice"
 	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/manager/term"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/task/tasktest/replicatest"
@@ -32,7 +33,9 @@ func (s *Sim) StandbyServices() *Services {
 }
 
 // Actor returns the user "test" with the ID of a new request.
-func Actor() service.Actor { return service.Actor{Name: "test", Proposal: task.NewID()} }
+func Actor() service.Actor {
+	return service.Actor{Name: "test", Proposal: task.NewID(), Request: new(resource.Request)}
+}
 
 // newServices connects the manager's own request code to a simulated host.
 func (p *process) newServices() *Services {

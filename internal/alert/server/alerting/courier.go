@@ -63,7 +63,7 @@ func (c Courier) send(ctx context.Context, stored []byte, m alert.Message) error
 }
 
 // Test sends a test message through a channel whose secrets are open.
-func (c Courier) Test(ctx context.Context, channel *notify.Channel) error {
+func (c Courier) Test(ctx context.Context, channel *notify.Channel) (warnings []string, _ error) {
 	return c.Sender.Test(ctx, channel, c.link(channel, 0))
 }
 

@@ -31,7 +31,7 @@ func TestSimPassedTestEndsALongPause(t *testing.T) {
 					s.Must(err)
 					draft = stored.Value
 				}
-				s.Must(s.StandbyServices().Alerts.TestChannel(s.Context(), "ops", draft))
+				s.Must(s.StandbyServices().Alerts.TestChannel(s.Context(), tasktest.Actor(), "ops", draft))
 				time.Sleep(5 * time.Second)
 				list, err := s.Services().Alerts.ChannelStatus(s.Context())
 				s.Must(err)

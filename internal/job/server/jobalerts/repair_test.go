@@ -20,7 +20,6 @@ import (
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/task/tasktest"
 	"github.com/futago/futago/internal/task/tasktest/replicatest"
@@ -81,21 +80,19 @@ func endRun(s *tasktest.Sim, id string, how futago.RunEnd, between ...func()) {
 	s.Must(s.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: how}}))
 }
 
-// warningsOf returns what a request warns of.
-func warningsOf(s *tasktest.Sim, request func(context.Context) error) string {
+// warningsOf returns what a change warns of.
+func warningsOf(s *tasktest.Sim, k resource.Kind, c resource.Change, force bool) string {
 	s.Helper()
-	var r resource.Request
-	ctx := warning.WithReceiver(resource.WithRequest(s.Context(), &r), func(text string) { r.Notes = append(r.Notes, text) })
-	s.Must(request(ctx))
-	return strings.Join(r.Notes, "\n")
+	editor := s.Editor()
+	editor.Request.Force = force
+	_, err := editor.Change(s.Context(), k, func(context.Context) (resource.Change, error) { return c, nil })
+	s.Must(err)
+	return strings.Join(editor.Request.Notes, "\n")
 }
 
 func change(s *tasktest.Sim, k resource.Kind, c resource.Change) (warnings string) {
 	s.Helper()
-	return warningsOf(s, func(ctx context.Context) error {
-		_, err := s.Editor().Change(ctx, k, func(context.Context) (resource.Change, error) { return c, nil })
-		return err
-	})
+	return warningsOf(s, k, c, false)
 }
 
 // giveUp is change for one that loses owed work, and is therefore refused unless it is forced.
@@ -112,11 +109,7 @@ func giveUp(s *tasktest.Sim, c resource.Change) (warnings string) {
 
 func forceUnits(s *tasktest.Sim, c resource.Change) (warnings string) {
 	s.Helper()
-	return warningsOf(s, func(ctx context.Context) error {
-		resource.RequestOf(ctx).Force = true
-		_, err := s.Editor().Change(ctx, kinds.JobUnits, func(context.Context) (resource.Change, error) { return c, nil })
-		return err
-	})
+	return warningsOf(s, kinds.JobUnits, c, true)
 }
 
 func wantText(s *tasktest.Sim, got string, parts ...string) {
@@ -371,10 +364,10 @@ func TestSimRunByHandWarns(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		problemSite(s, datedUnit)
 		run := func() string {
-			return warningsOf(s, func(ctx context.Context) error {
-				_, err := s.Services().Jobs.StartDays(ctx, tasktest.Actor(), batch.BusinessDays{Unit: "u"})
-				return err
-			})
+			who := tasktest.Actor()
+			_, err := s.Services().Jobs.StartDays(s.Context(), who, batch.BusinessDays{Unit: "u"})
+			s.Must(err)
+			return strings.Join(who.Request.Notes, "\n")
 		}
 		setTrigger(s, "{name: t, start: {unit: u}, schedule: {cron: '30 * * * *', time_zone: UTC}}")
 		if got := run(); got != "" {

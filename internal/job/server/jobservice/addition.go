@@ -40,7 +40,7 @@ func (s Service) AddJob(ctx context.Context, actor service.Actor, add batch.Addi
 		if err := cmp.Or(s.refuseOtherUnit(ctx, unit), s.refuseUnknownPlace(ctx, add.On)); err != nil {
 			return err
 		}
-		return s.addTrigger(ctx, &add, &added)
+		return s.addTrigger(ctx, actor.Request, &add, &added)
 	})
 	if err != nil {
 		return batch.Added{}, err
@@ -110,8 +110,7 @@ func (s Service) refuseUnknownPlace(ctx context.Context, on string) error {
 }
 
 // addTrigger has the addition's trigger set along with its unit, unless it exists, and notes its next start.
-func (s Service) addTrigger(ctx context.Context, add *batch.Addition, added *batch.Added) error {
-	request := resource.RequestOf(ctx)
+func (s Service) addTrigger(ctx context.Context, request *resource.Request, add *batch.Addition, added *batch.Added) error {
 	request.Along = nil
 	t := add.Trigger()
 	if t == nil {

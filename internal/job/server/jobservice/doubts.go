@@ -13,7 +13,7 @@ import (
 )
 
 // doubts says where jobs of a unit would not run now, for nodes and agents may come later.
-func (s Service) doubts(ctx context.Context, u *futago.JobUnit) (list []string) {
+func (s Service) doubts(ctx context.Context, request *resource.Request, u *futago.JobUnit) (list []string) {
 	x, err := s.Repository(ctx)
 	if err != nil {
 		return []string{"cannot check whether its nodes exist: " + err.Error()}
@@ -41,7 +41,7 @@ func (s Service) doubts(ctx context.Context, u *futago.JobUnit) (list []string) 
 	})
 	agentless := remote.Serves(ctx, s.Env, x)
 	for _, at := range places {
-		if slices.Contains(resource.RequestOf(ctx).Assumed, resource.Target{Class: resource.ClassFacility, Name: string(at)}) {
+		if request.Assumes(resource.Target{Class: resource.ClassFacility, Name: string(at)}) {
 			continue
 		}
 		if doubt := doubtOf(x, at, func(node futago.FacilityID) bool {

@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/internal/job/server/scheduler"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -56,7 +55,7 @@ func (s Service) StartDays(ctx context.Context, a service.Actor, req batch.Busin
 		return batch.StartedDays{}, err
 	}
 	for _, w := range warnings {
-		warning.Add(ctx, fact.Text(w))
+		a.Request.Note(fact.Text(w))
 	}
 	return out, nil
 }

@@ -22,12 +22,11 @@ import (
 
 // keepPause decides whether a trigger is paused after a change. A patch that disables it is a pause.
 // A whole definition ends one only if its author has seen it.
-func (s Service) keepPause(ctx context.Context, stored, next *futago.Trigger) error {
+func (s Service) keepPause(request *resource.Request, stored, next *futago.Trigger) error {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return err
 	}
-	request := resource.RequestOf(ctx)
 	isPatch := request.Merged && !request.Declarative
 	switch {
 	case isPatch && next.Disabled && !stored.Disabled && stored.Name != "":
@@ -56,7 +55,6 @@ func (s Service) storedTriggers(ctx context.Context, list []futago.Trigger) ([]f
 
 // followEdits carries today's runs over to the schedules that were just set, and gives the client their warnings.
 func (s Service) followEdits(ctx context.Context, a service.Actor, before, set []futago.Trigger) {
-	request := resource.RequestOf(ctx)
 	w, err := s.surroundingsOf(ctx, set)
 	for i := 0; err == nil && i < len(set); i++ {
 		t := set[i]
@@ -71,12 +69,12 @@ func (s Service) followEdits(ctx context.Context, a service.Actor, before, set [
 			notes = append(notes, ended)
 		}
 		for _, text := range notes {
-			request.Notes = append(request.Notes, "trigger "+t.Name+": "+text)
+			a.Request.Note("trigger " + t.Name + ": " + text)
 		}
 		err = s.carryOver(ctx, a, &w, before[i], x)
 	}
 	if err != nil {
-		request.Notes = append(request.Notes, "cannot check its triggers: "+err.Error())
+		a.Request.Note("cannot check its triggers: " + err.Error())
 	}
 }
 
@@ -104,9 +102,8 @@ func (s Service) carryOver(ctx context.Context, a service.Actor, w *surroundings
 	if change == nil {
 		return nil
 	}
-	request := resource.RequestOf(ctx)
-	request.Notes = append(request.Notes, fact.Text(note))
-	if request.DryRun {
+	a.Request.Note(fact.Text(note))
+	if a.Request.DryRun {
 		return nil
 	}
 	change.By, a.Proposal = a.Name, task.NewID()

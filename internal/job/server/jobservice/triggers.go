@@ -223,7 +223,7 @@ func (s Service) SetTriggers(ctx context.Context, a service.Actor, list []futago
 		w, err := s.surroundingsOf(ctx, list)
 		sealed, names := slices.Clone(list), secretNamesOf(w.units)
 		for i := 0; err == nil && i < len(list); i++ {
-			if err = s.prepareTrigger(ctx, &w, names, &sealed[i]); err != nil {
+			if err = s.prepareTrigger(ctx, a.Request, &w, names, &sealed[i]); err != nil {
 				err = fmt.Errorf("trigger %s: %w", list[i].Name, err)
 			}
 		}
@@ -239,18 +239,17 @@ func (s Service) SetTriggers(ctx context.Context, a service.Actor, list []futago
 }
 
 // prepareTrigger seals a trigger's secrets and validates it.
-func (s Service) prepareTrigger(ctx context.Context, w *surroundings, names secretNames, t *futago.Trigger) (err error) {
+func (s Service) prepareTrigger(ctx context.Context, request *resource.Request, w *surroundings, names secretNames, t *futago.Trigger) (err error) {
 	if t.Start, err = s.sealTrigger(ctx, names, *t); err != nil {
 		return err
 	}
 	before, _ := s.Trigger(ctx, t.Name) // a new one has none
-	if err := cmp.Or(s.keepPause(ctx, &before, t), w.checkSkipping(t)); err != nil {
+	if err := cmp.Or(s.keepPause(request, &before, t), w.checkSkipping(t)); err != nil {
 		return err
 	}
 	// One can be disabled also when it fits its unit no more.
-	assumed := slices.ContainsFunc(resource.RequestOf(ctx).Assumed, func(a resource.Target) bool {
-		return a == kinds.FittingUnit(t.Start.Unit) || a == resource.Target{Class: resource.ClassJob, Name: string(t.Start.Unit + "/" + t.Start.Job)}
-	})
+	job := resource.Target{Class: resource.ClassJob, Name: string(t.Start.Unit + "/" + t.Start.Job)}
+	assumed := request.Assumes(kinds.FittingUnit(t.Start.Unit)) || request.Assumes(job)
 	if x, err := w.fit(*t); err != nil && (x == nil || !t.Disabled && !assumed) {
 		return err
 	}

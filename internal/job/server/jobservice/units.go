@@ -88,7 +88,7 @@ func (s Service) setUnits(ctx context.Context, a service.Actor, list []futago.Jo
 		return nil, err
 	}
 	for i := range list {
-		doubts = append(doubts, s.doubts(ctx, &list[i])...)
+		doubts = append(doubts, s.doubts(ctx, a.Request, &list[i])...)
 	}
 	doubts = append(doubts, queueDoubts(ctx, s, list)...)
 	if c, err := s.Catalog(); err == nil {
@@ -106,8 +106,7 @@ func (s Service) setUnits(ctx context.Context, a service.Actor, list []futago.Jo
 	}
 	doubts = append(doubts, early...)
 	// These routes have their warnings in the body.
-	request := resource.RequestOf(ctx)
-	doubts, request.Notes = append(doubts, request.Notes...), nil
+	doubts, a.Request.Notes = append(doubts, a.Request.Notes...), nil
 	return doubts, nil
 }
 

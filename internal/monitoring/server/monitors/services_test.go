@@ -27,10 +27,10 @@ func useLocally(s *tasktest.Sim, template string, password resource.Secret, node
 	if password != "" {
 		in.Account = &monitoring.Login{User: "futago", Password: password}
 	}
-	var request resource.Request
-	_, err := s.Services().Monitors.UseTemplate(resource.WithRequest(s.Context(), &request), tasktest.Actor(), in)
+	who := tasktest.Actor()
+	_, err := s.Services().Monitors.UseTemplate(s.Context(), who, in)
 	s.Must(err)
-	return strings.Join(request.Notes, "\n")
+	return strings.Join(who.Request.Notes, "\n")
 }
 
 func (h *linuxHost) plan() (plan monitoring.Plan) {

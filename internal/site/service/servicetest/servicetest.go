@@ -74,7 +74,9 @@ type Empty struct{ All }
 
 var errNone = futago.Errorf(futago.CodeNotFound, "it does not exist")
 
-func (Empty) InTurn(ctx context.Context, f func(context.Context) error) error { return f(ctx) }
+func (Empty) InTurn(ctx context.Context, _ service.Actor, f func(context.Context) error) error {
+	return f(ctx)
+}
 
 func (Empty) Endpoint(context.Context) *access.Endpoint { return &access.Endpoint{} }
 
@@ -222,7 +224,9 @@ func (Empty) AgentPackages() fleet.Files { return fleet.FilesOf(os.DevNull) }
 
 func (Empty) RevokeEnrolmentToken(context.Context, service.Actor, string) error { return errNone }
 
-func (Empty) TestChannel(context.Context, string, json.RawMessage) error { return errNone }
+func (Empty) TestChannel(context.Context, service.Actor, string, json.RawMessage) error {
+	return errNone
+}
 
 func (Empty) LargestSenders(context.Context, volume.Query) (volume.LargestSenders, error) {
 	return volume.LargestSenders{}, nil

@@ -6,6 +6,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -13,6 +14,7 @@ import (
 // Editor returns the editor of one request. It never raises the cluster version.
 func (c *Client) Editor() catalog.Editor {
 	return catalog.Editor{
+		Request: new(resource.Request),
 		Replica: c.Replica(), Keys: Keys{}, Now: c.Now, Turn: make(chan struct{}, 1), ID: task.NewID(),
 		Propose: func(_ context.Context, id command.ID, p command.Proposal) error {
 			*p.Header() = command.Meta{ID: id, At: c.Now().UTC(), By: "test"}
