@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/host/beat"
 )
 
@@ -14,19 +13,6 @@ const (
 	// auditPatience bounds a flush that a reader or a shutdown waits for.
 	auditPatience = 500 * time.Millisecond
 )
-
-func (s accountService) Audit(e access.Entry) { s.m.trail.Add(e) }
-
-func (s accountService) AuditTrail(ctx context.Context, q access.Query) (access.Page, error) {
-	ses, err := s.m.session()
-	if err != nil {
-		return access.Page{}, err
-	}
-	s.m.flushAudit(ctx, auditPatience)
-	page, err := access.List(ctx, ses.replica.Records(), q)
-	maskAudit(page.Entries)
-	return page, err
-}
 
 // flushAudit leaves the entries queued if the log cannot take them now.
 func (m *Manager) flushAudit(ctx context.Context, timeout time.Duration) {

@@ -26,7 +26,7 @@ func (s clusterService) Backup(ctx context.Context, passphrase string, begin fun
 			WithAction("wait for it, or ask the other manager")
 	}
 	defer s.m.backingUp.Unlock()
-	if err := s.m.services.CommitSamples(ctx); err != nil {
+	if err := s.m.services.Monitors.CommitSamples(ctx); err != nil {
 		s.m.log.Warn("the backup may lack the newest samples", "err", err)
 	}
 	rotated := s.m.keyring().Digest()

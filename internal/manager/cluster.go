@@ -12,6 +12,8 @@ import (
 
 func (s clusterService) Member() futago.MemberID { return s.m.node.Member }
 
+func (s clusterService) Members(ctx context.Context) futago.ClusterStatus { return s.m.members(ctx) }
+
 func (s clusterService) Leader() (futago.MemberID, string) {
 	ses, err := s.m.session()
 	if err != nil {

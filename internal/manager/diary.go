@@ -71,9 +71,7 @@ func (m *Manager) handlePeers() {
 	m.link.Handle("POST "+peerKeys, m.serveKeys)
 	m.link.Handle("POST "+peerJoinToken, m.answerJoinToken)
 	m.link.Handle("POST "+takeover.Path, takeover.Handler(m.taskEnv, m.leads))
-	serveLeaderQueries(m)
 	m.handleGuests()
-	m.link.Handle("GET "+peerOutput, m.answerOutput)
 	m.link.Handle("POST "+report.Path, m.answerGroupHost)
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"net"
 	"slices"
 
 	"github.com/futago/futago/internal/access"
@@ -76,4 +77,21 @@ func selectCertificates(m *Manager, serving *tls.Config) {
 		named, err := site.get(hello)
 		return cmp.Or(named, own.Last(), initial), err
 	}
+}
+
+// apiAddresses are where agents find the managers: the floating addresses first, for the
+// leader has them.
+func (m *Manager) apiAddresses() (out []string) {
+	own := m.dir.Node().Members[m.node.Member].API
+	if _, port, err := net.SplitHostPort(own); err == nil {
+		for _, p := range m.cfg.Floating.Addresses {
+			out = append(out, net.JoinHostPort(p.Addr().String(), port))
+		}
+	}
+	for _, a := range []string{own, m.dir.Node().Members[m.node.Member.Peer()].API} {
+		if a != "" && !slices.Contains(out, a) {
+			out = append(out, a)
+		}
+	}
+	return out
 }

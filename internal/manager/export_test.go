@@ -32,7 +32,7 @@ func (m *Manager) Orders() agents.Runs { return orders{m} }
 
 // AgentFacilities has the host of an agent registered, and returns what it serves then.
 func (m *Manager) AgentFacilities(ctx context.Context, p futago.AgentPoll) (served []futago.FacilityID, problem string, err error) {
-	_, err = m.agentService().registerHost(ctx, p)
+	_, err = m.services.Agents.RegisterHost(ctx, p)
 	served, problem = roster{m}.Agent(p)
 	return served, problem, err
 }
@@ -62,7 +62,7 @@ func (m *Manager) GroupState(ctx context.Context, name string) (s futago.GroupSt
 
 // GroupReports is what the leader has heard of groups on hosts, and their problems.
 func (m *Manager) GroupReports(ctx context.Context) ([]futago.GroupOnHostStatus, map[string]string, error) {
-	g, err := m.groupReports(ctx)
+	g, err := m.services.Groups.Reports(ctx)
 	return g.On, g.Problems, err
 }
 

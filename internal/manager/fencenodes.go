@@ -23,7 +23,7 @@ func (s fenceService) ofNodes(ctx context.Context) (list []fence.HostFencing) {
 	if len(hosts) == 0 {
 		return nil
 	}
-	heard, err := s.m.groupReports(ctx)
+	heard, err := s.m.services.Groups.Reports(ctx)
 	for _, h := range heard.Fencing {
 		hosts[h.Host] = h
 	}

@@ -2,30 +2,13 @@ package manager
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"net/http"
-	"net/url"
 
 	"github.com/futago/futago/internal/cluster/link"
 	"github.com/futago/futago/internal/failover/host/report"
-	"github.com/futago/futago/internal/failover/server/coordinator"
 	"github.com/futago/futago/internal/futago"
 )
-
-var groupsQuery = leaderQuery[coordinator.Status]{report.Path, "the reports of groups",
-	func(_ context.Context, m *Manager, _ url.Values) (coordinator.Status, error) {
-		if d := m.groupCoordinator(); d != nil {
-			return d.Status(), nil
-		}
-		return coordinator.Status{}, m.notLeading()
-	},
-}
-
-// groupReports returns the coordinator's status, from the other manager if it leads.
-func (m *Manager) groupReports(ctx context.Context) (coordinator.Status, error) {
-	return groupsQuery.forward(ctx, m, nil)
-}
 
 // notLeading names the leader, if there is one.
 func (m *Manager) notLeading() error {

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/server/coordinator"
+	"github.com/futago/futago/internal/failover/server/groupservice"
 	"github.com/futago/futago/internal/futago"
 )
 
@@ -23,8 +24,8 @@ func (m *Manager) placeGroups(ctx context.Context, st *futago.ClusterStatus) {
 	if _, err := m.session(); err != nil {
 		return // this member's own state says why
 	}
-	list, groupsErr := m.groupService().definedGroups(ctx)
-	hosts, hostsErr := m.groupService().GroupHosts(ctx)
+	list, groupsErr := m.services.Groups.DefinedGroups(ctx)
+	hosts, hostsErr := m.services.Groups.GroupHosts(ctx)
 	describeGroups(st, list, hosts, cmp.Or(groupsErr, hostsErr))
 }
 
@@ -72,7 +73,7 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 	}
 	for _, h := range hosts {
 		if h.Maintenance != nil && h.Maintenance.Active(st.Now) {
-			clusterfact.Advise(st, groupfact.HostReport.New(h.Host, nodeMaintained(h.Maintenance)))
+			clusterfact.Advise(st, groupfact.HostReport.New(h.Host, groupservice.NodeMaintained(h.Maintenance)))
 		}
 		if h.Barred {
 			h.WhyFact = groupfact.OfBar(h.Why, h.WhyFact)

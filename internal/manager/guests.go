@@ -31,7 +31,7 @@ func (m *Manager) reportGuests(ctx context.Context, h guests.Host, r guest.Repor
 func reportAgentGuests(ctx context.Context, m *Manager, a futago.Agent, r guest.Report) (guest.Reply, error) {
 	nodes, _, err := m.agents.Monitored().Served(a)
 	if err != nil {
-		return guest.Reply{}, m.ofLeader(err)
+		return guest.Reply{}, m.services.OfLeader(err)
 	}
 	return m.reportGuests(ctx, guests.Host{ID: a.ID, Name: "agent " + a.Name, Nodes: nodes}, r)
 }

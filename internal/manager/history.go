@@ -37,7 +37,7 @@ func (s clusterService) WhatIf(ctx context.Context) (futago.Forecast, error) {
 	if list, err := s.Switches(ctx, 0, recentSwitches); err == nil {
 		o.Switches = list // without a database the profile's promise must do
 	}
-	if heard, err := s.m.groupReports(ctx); err == nil {
+	if heard, err := s.m.services.Groups.Reports(ctx); err == nil {
 		o.Fates = heard.Fates // without a leader there are none
 		for _, on := range heard.On {
 			if on.Linked {

@@ -10,10 +10,7 @@ func openLogs(m *Manager) (*logs.Store, error) {
 	peer := m.link.Client(m.node.Member.Peer())
 	store, err := logs.Open(logs.Options{
 		Env: m.taskEnv(), Dir: m.dir.Path("logs"), Peer: peer, Room: m.roomFor, Agentless: remote.Agent,
-		Alone: func() bool {
-			ses, err := m.session()
-			return err == nil && m.alone(ses)
-		},
+		Alone:  m.alone,
 		Single: m.onOneHost,
 	})
 	if err != nil {

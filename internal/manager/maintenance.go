@@ -99,7 +99,7 @@ func (s clusterService) PutMaintenance(ctx context.Context, a service.Actor, w f
 	}
 	w.By, w.Until = a.Name, w.Until.UTC()
 	if w.Member.Peer() == "" {
-		return w, maintainNode(ctx, s.m, a, w.Member, &w)
+		return w, s.m.services.Groups.MaintainNode(ctx, a, w.Member, &w)
 	}
 	if !force {
 		if err := s.dispensable(ctx, w.Member); err != nil {
@@ -140,7 +140,7 @@ func (s clusterService) dispensable(ctx context.Context, id futago.MemberID) err
 // EndMaintenance ends a manager's maintenance before its time.
 func (s clusterService) EndMaintenance(ctx context.Context, a service.Actor, id futago.MemberID) error {
 	if id.Peer() == "" {
-		return maintainNode(ctx, s.m, a, id, nil)
+		return s.m.services.Groups.MaintainNode(ctx, a, id, nil)
 	}
 	return s.m.propose(ctx, &command.EndMaintenance{Member: id}, a)
 }

@@ -32,7 +32,6 @@ import (
 	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/manager/clock"
 	"github.com/futago/futago/internal/manager/safemode"
-	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/run/server/agents"
 	"github.com/futago/futago/internal/run/server/logs"
 	"github.com/futago/futago/internal/run/server/transfer"
@@ -76,7 +75,7 @@ type Manager struct {
 	admission *member.Admission
 	reports   *reporter
 	trail     *access.Trail
-	services  *serve.Services
+	services  *services
 	endpoint  *task.View[*access.Endpoint]
 
 	space         spaceState
@@ -88,16 +87,13 @@ type Manager struct {
 	origins       catalog.DoubtfulOrigins
 	budget        *catalog.Budget
 	secrets       catalog.Secrets
-	contact       atomic.Pointer[time.Time] // when a leader was last known
-	registrations registrations
-	platforms     registrations
+	contact       atomic.Pointer[time.Time]  // when a leader was last known
 	leadership    atomic.Pointer[leadership] // nil while this manager does not lead
 
-	agentCA   *member.AgentCA
-	enrolling hostTurns
-	agents    *agents.List
-	off       switches
-	room      headroom
+	agentCA *member.AgentCA
+	agents  *agents.List
+	off     switches
+	room    headroom
 
 	transfers *transfer.Store // nil on the third vote
 	logs      *logs.Store     // likewise
@@ -176,7 +172,6 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 	m.book = dial.Open(m.dir.Path(dial.File))
 	m.link.UseBook(m.book)
 	m.link.SetFurther(m.node.Member.Peer(), m.cfg.Controller.PeerHosts())
-	m.services = newServices(m)
 	m.handlePeers()
 	m.openOwnRegister() //nolint:contextcheck // it lives as long as the process
 	m.fence = newFenceHost(m)
@@ -194,6 +189,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 	m.checkLimits()
 	if m.node.Member == futago.MemberW {
 		// The third member has no listeners: it keeps the log and the state.
+		m.openServices()
 		return m, nil
 	}
 	if err := m.openTransfers(); err != nil {
@@ -202,6 +198,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 	if m.logs, err = openLogs(m); err != nil {
 		return nil, err
 	}
+	m.openServices()
 	if m.api, err = m.listenAPI(ctx); err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/run/lifecycle"
+	"github.com/futago/futago/internal/run/server/agentservice"
 	"github.com/futago/futago/internal/run/server/runsecrets"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/task"
@@ -181,7 +182,7 @@ func (o orders) decide(ctx context.Context, a futago.Agent, run string, p comman
 	}
 	if r, open := ses.machine.OpenRun(run); open {
 		if changed, _ := change(&r); changed {
-			return o.m.propose(ctx, p, actor(a))
+			return o.m.propose(ctx, p, agentservice.ActorOf(a))
 		}
 	}
 	// That it changes nothing is certain when this manager leads still, and has everything.
@@ -194,16 +195,12 @@ func (o orders) decide(ctx context.Context, a futago.Agent, run string, p comman
 	}
 	switch changed, refused := change(&r); {
 	case changed:
-		return o.m.propose(ctx, p, actor(a))
+		return o.m.propose(ctx, p, agentservice.ActorOf(a))
 	case refused != nil:
 		return refused
 	default:
 		return nil
 	}
-}
-
-func actor(a futago.Agent) service.Actor {
-	return service.Actor{Name: "agent " + a.Name, Proposal: newProposalID()}
 }
 
 // Restarted finds runs of which an agent has lost everything that it knew, with its disk.
@@ -223,7 +220,7 @@ func (o orders) Restarted(ctx context.Context, a futago.Agent, p futago.AgentPol
 		}
 		for i := range granted {
 			if r := &granted[i]; r.Agent == a.ID && r.Instance != p.Instance && !slices.Contains(p.Runs, r.Name) {
-				if err := o.abandon(ctx, actor(a), r, why); err != nil {
+				if err := o.abandon(ctx, agentservice.ActorOf(a), r, why); err != nil {
 					return err
 				}
 			}
@@ -235,7 +232,7 @@ func (o orders) Restarted(ctx context.Context, a futago.Agent, p futago.AgentPol
 // bereave ends the runs of an agent that was removed: nobody will take their results.
 func (o orders) bereave(ctx context.Context, who service.Actor, agent string) error {
 	for q := (futago.RunQuery{State: futago.RunStateGranted, Limit: futago.MaxPage}); ; {
-		p, err := o.m.runService().Runs(ctx, q)
+		p, err := o.m.services.Runs.Runs(ctx, q)
 		if err != nil {
 			return err
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/internal/failover/server/groupservice"
 	"github.com/futago/futago/internal/futago"
 )
 
@@ -63,7 +64,7 @@ func TestManagersGroup(t *testing.T) {
 			st.Term, st.LeaderSince, st.Now = 7, since, since.Add(time.Hour)
 			st.LastSwitch = &futago.Switch{Term: 7, From: "b", To: "a", Cause: futago.CausePlanned, Detail: "asked by mai"}
 			test.change(st)
-			g := managersGroup(st)
+			g := groupservice.ManagersGroup(st)
 			if g.Name != futago.ManagersGroup || !g.BuiltIn || g.Whole() != test.whole || g.State.Host != test.host {
 				t.Errorf("%s is %s on %q", g.Name, g.Whole(), g.State.Host)
 			}
@@ -91,11 +92,11 @@ func TestManagersGroup(t *testing.T) {
 	}
 	st := healthy()
 	st.Term, st.LastSwitch = 8, &futago.Switch{Term: 7, To: "b"}
-	if g := managersGroup(st); g.State.Why != "" {
+	if g := groupservice.ManagersGroup(st); g.State.Why != "" {
 		t.Errorf("an earlier switch explains the present leader: %s", g.State.Why)
 	}
 	third(st)
-	if g := managersGroup(st); len(g.On) != 2 {
+	if g := groupservice.ManagersGroup(st); len(g.On) != 2 {
 		t.Errorf("the third member runs groups: %+v", g.On)
 	}
 }

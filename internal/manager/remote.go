@@ -15,7 +15,7 @@ import (
 
 // remoteFile opens a part of what a transfer to a node without an agent receives.
 func (m *Manager) remoteFile(ctx context.Context, run, part string) (io.ReadCloser, error) {
-	f, _, err := m.agentService().AgentFile(ctx, futago.Agent{ID: remote.Agent, Name: remote.Agent}, run, part)
+	f, _, err := m.services.Agents.AgentFile(ctx, futago.Agent{ID: remote.Agent, Name: remote.Agent}, run, part)
 	return f, err
 }
 
@@ -66,15 +66,4 @@ func (o orders) deliverAll(ctx context.Context, topics []futago.Topic) (_ []futa
 		return err != nil
 	})
 	return topics, failed
-}
-
-// liveOutput follows a run at whoever was granted it.
-func (m *Manager) liveOutput(ctx context.Context, node futago.FacilityID, name string, from futago.OutputPlace, take func(futago.OutputPart) error) error {
-	if ses, err := m.session(); err == nil {
-		run, _ := ses.machine.OpenRun(name)
-		if l := m.leadership.Load(); l != nil && run.Agent == remote.Agent {
-			return l.Remote.Follow(ctx, name, from, take)
-		}
-	}
-	return m.agents.Follow(ctx, node, name, from, take)
 }

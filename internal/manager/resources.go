@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/serve"
 )
 
 // awaitCurrent waits, for as long as a proposal would, until the replica leads, or has all that its leader has confirmed.
@@ -34,7 +35,7 @@ func awaitCurrent(ctx context.Context, m *Manager, dryRun bool) error {
 			return nil
 		}
 		if follows || acts {
-			sleep(ctx, changePause)
+			sleep(ctx, serve.ChangePause)
 		}
 	}
 	return futago.Errorf(futago.CodeUnavailable, "no leader accepted the change in time; nothing was changed").

@@ -21,7 +21,7 @@ func (m *Manager) StoredConfiguration(ctx context.Context) (string, error) {
 	units, errUnits := ses.store.JobUnits(ctx)
 	triggers, errTriggers := ses.store.Triggers(ctx)
 	channels, errChannels := notify.Channels.All(ctx, ses.replica.Records())
-	settings, errSettings := eventService{m}.IntakeSettings(ctx)
+	settings, errSettings := m.allServices().Events.IntakeSettings(ctx)
 	text, err := json.Marshal([]any{x.Repository(), units, triggers, channels, settings})
 	return string(text), errors.Join(err, errUnits, errTriggers, errChannels, errSettings)
 }

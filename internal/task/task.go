@@ -38,6 +38,8 @@ type Raft interface {
 	Propose(context.Context, command.Proposal) (machine.Result, error)
 	VerifyRead(context.Context) error
 	Leader() (futago.MemberID, bool)
+	// Acting reports whether this member leads, and has applied all that earlier leaders committed.
+	Acting() bool
 }
 
 // Replica is a manager's database and Raft node, from one start of Raft until it stops.

@@ -88,15 +88,5 @@ func (Query[R]) Handler(h *Host, answer Answer[R]) http.HandlerFunc {
 	}
 }
 
-// Queries returns the handlers of the services' queries, by path.
-func (s *Host) Queries() map[string]http.HandlerFunc {
-	return map[string]http.HandlerFunc{
-		balancerQuery.Path:    balancerQuery.Handler(s, s.answerBalancer),
-		evidenceQuery.Path:    evidenceQuery.Handler(s, s.answerEvidence),
-		foundQuery.Path:       foundQuery.Handler(s, s.answerFound),
-		guestsQuery.Path:      guestsQuery.Handler(s, s.answerGuests),
-		heldSamplesQuery.Path: heldSamplesQuery.Handler(s, s.answerHeldSamples),
-		monitorsQuery.Path:    monitorsQuery.Handler(s, s.answerMonitors),
-		summaryQuery.Path:     summaryQuery.Handler(s, s.answerSummary),
-	}
-}
+// Handlers answer the standby's queries, by path.
+type Handlers map[string]http.HandlerFunc

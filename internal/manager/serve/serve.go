@@ -1,34 +1,34 @@
-// Package serve implements the services of package service. The manager and the simulation both
-// build them from a [Host], so simulated tests run the real request code.
+// Package serve has what the features' services share, and the service of configuration objects. The manager
+// and the simulation both build the services from a [Host], so simulated tests run the real request code.
 package serve
 
 import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"time"
 
 	"github.com/futago/futago/internal/alert/server/alerting"
-	"github.com/futago/futago/internal/alert/server/rules"
-	"github.com/futago/futago/internal/failover/guest"
-	"github.com/futago/futago/internal/failover/server/guests"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/server/scheduler"
 	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/manager/term"
+	"github.com/futago/futago/internal/monitoring/server/monitors"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/internal/run/server/agents"
-	"github.com/futago/futago/internal/run/server/logs"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
+
+// ChangePause is how long a standby may need to see what the leader refused a change for.
+const ChangePause = 100 * time.Millisecond
 
 // Host is what the services need from the process that runs them.
 type Host struct {
@@ -47,52 +47,33 @@ type Host struct {
 	Leads func() error
 	// Propose commits a client's change, and returns once this manager has applied it.
 	Propose func(context.Context, command.Proposal, service.Actor) error
-	// Fetch asks another member one of its [Host.Queries].
+	// Fetch asks another member one of the services' queries.
 	Fetch func(ctx context.Context, member futago.MemberID, uri string) (io.ReadCloser, error)
 
-	// Packages and CA are what new agents download.
-	Packages fleet.Files
-	CA       func() []byte
-	// Logs returns the store of the runs' logs. The simulation has none.
-	Logs func() *logs.Store
 	// AgentList returns the agents as the leader knows them.
 	AgentList func(context.Context) ([]futago.AgentStatus, error)
 	// AgentSkew returns how far the clock of an agent is ahead.
 	AgentSkew func(id string) time.Duration
-	// ReportGuests takes the report of an agent on a hypervisor.
-	ReportGuests func(context.Context, futago.Agent, guest.Report) (guest.Reply, error)
-	// ReportHostGuests takes that of a host whose nodes are known.
-	ReportHostGuests func(context.Context, guests.Host, guest.Report) (guest.Reply, error)
-
-	owners catalog.Owners
 }
 
-// Services are the services of one manager.
-type Services struct {
-	*Host
-	Objects  Objects
-	Alerts   Alerts
-	Monitors Monitors
-	Groups   Failover
-	Agents   Fleet
-	Accounts Accounts
-}
+// NotLeading is the error of a request that needs the leader's tasks.
+func (s *Host) NotLeading() error { return cmp.Or[error](s.Leads(), agents.ErrNotLeading) }
 
-// New returns the services of a host.
-func New(h *Host) *Services {
-	return &Services{
-		Host:     h,
-		Objects:  Objects{h},
-		Alerts:   Alerts{h, rules.WatchNames()},
-		Monitors: Monitors{h},
-		Groups:   Failover{h},
-		Agents:   Fleet{h},
-		Accounts: Accounts{h},
+// OfLeader names the leader in an error that says that an agent has come to the wrong manager.
+func (s *Host) OfLeader(err error) error {
+	if errors.Is(err, agents.ErrNotLeading) {
+		return s.NotLeading()
 	}
+	return err
 }
 
-// notLeading is the error of a request that needs the leader's tasks.
-func (s *Host) notLeading() error { return cmp.Or[error](s.Leads(), agents.ErrNotLeading) }
+// MonitorEngine fails unless this manager leads.
+func (s *Host) MonitorEngine() (*monitors.Engine, error) {
+	if l := s.Term(); l != nil {
+		return l.Monitors, nil
+	}
+	return nil, s.NotLeading()
+}
 
 // RequireVersion fails, naming the manager to upgrade, unless the cluster can have a version.
 func (s *Host) RequireVersion(ctx context.Context, v clusterversion.Version) error {

@@ -276,6 +276,9 @@ func (p *process) mislay(ctx context.Context, data []byte) {
 // VerifyRead implements task.Raft.
 func (p *process) VerifyRead(ctx context.Context) error { return p.await(ctx, p.raft.VerifyLeader) }
 
+// Acting implements [task.Raft].
+func (p *process) Acting() bool { return p.term.Load() != nil }
+
 // Leader implements task.Raft.
 func (p *process) Leader() (futago.MemberID, bool) {
 	_, id := p.raft.LeaderWithID()

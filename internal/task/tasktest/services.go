@@ -3,15 +3,21 @@ package tasktest
 import (
 	"context"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"time"
 
+	"github.com/futago/futago/internal/access/server/accountservice"
+	"github.com/futago/futago/internal/alert/server/alertservice"
+	"github.com/futago/futago/internal/failover/server/groupservice"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/server/jobservice"
 	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/manager/term"
+	"github.com/futago/futago/internal/monitoring/server/monitorservice"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/run/server/agentservice"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/task/tasktest/replicatest"
@@ -20,8 +26,14 @@ import (
 
 // Services are the services of a simulated manager.
 type Services struct {
-	*serve.Services
-	Jobs jobservice.Service
+	*serve.Host
+	Accounts accountservice.Service
+	Agents   agentservice.Service
+	Alerts   alertservice.Service
+	Groups   groupservice.Service
+	Jobs     jobservice.Service
+	Monitors monitorservice.Service
+	Objects  serve.Objects
 }
 
 // Services returns the request code of the manager that leads.
@@ -39,7 +51,7 @@ func Actor() service.Actor {
 
 // newServices connects the manager's own request code to a simulated host.
 func (p *process) newServices() *Services {
-	shared := serve.New(&serve.Host{
+	host := &serve.Host{
 		Env:       p.env,
 		Keys:      replicatest.Keys{},
 		Scheduler: p.scheduler(),
@@ -57,8 +69,17 @@ func (p *process) newServices() *Services {
 			}
 			return t.Term
 		},
-	})
-	return &Services{shared, jobservice.Service{Host: shared.Host}}
+	}
+	return &Services{
+		Host:     host,
+		Accounts: accountservice.Service{Host: host},
+		Agents:   agentservice.Service{Host: host},
+		Alerts:   alertservice.New(host),
+		Groups:   groupservice.Service{Host: host},
+		Jobs:     jobservice.Service{Host: host},
+		Monitors: monitorservice.New(host),
+		Objects:  serve.Objects{Host: host},
+	}
 }
 
 // fetch asks another member one of the services' queries.
@@ -68,7 +89,10 @@ func (p *process) fetch(ctx context.Context, member futago.MemberID, uri string)
 		return nil, errLink
 	}
 	request, reply := httptest.NewRequestWithContext(ctx, http.MethodGet, uri, nil), httptest.NewRecorder()
-	peer.services.Queries()[request.URL.Path](reply, request)
+	handlers := peer.services.Monitors.Queries()
+	maps.Copy(handlers, peer.services.Alerts.Queries())
+	maps.Copy(handlers, peer.services.Groups.Queries())
+	handlers[request.URL.Path](reply, request)
 	return io.NopCloser(reply.Body), nil
 }
 

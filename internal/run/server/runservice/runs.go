@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/run/server/agents"
 	"github.com/futago/futago/internal/run/server/runsecrets"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/task"
@@ -20,7 +21,11 @@ import (
 )
 
 // Service implements [service.Runs].
-type Service struct{ *serve.Host }
+type Service struct {
+	*serve.Host
+	// Agents passes on the output of runs in progress.
+	Agents *agents.List
+}
 
 // OrderRuns orders one run on each node of the targets. It fails with CodeNotFound when a target is
 // neither a node nor a scope.

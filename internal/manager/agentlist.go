@@ -1,0 +1,81 @@
+package manager
+
+import (
+	"context"
+	"net/netip"
+	"sync"
+
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/unsaferules"
+	"github.com/futago/futago/internal/run/server/agents"
+)
+
+func (m *Manager) openAgents() (err error) {
+	if m.agentCA, err = m.dir.Keys().AgentCA(); err != nil {
+		return err
+	}
+	if err := unsaferules.Apply(&m.off, "Start", m.log); err != nil {
+		return err
+	}
+	m.agents = agents.New(agents.Options{
+		Index: roster{m}, Runs: orders{m}, Managers: func() []string { return announcedAddresses(m) }, Report: m.reports.report, Logger: m.log, Now: m.now,
+		Count: func() int {
+			if s, err := m.session(); err == nil {
+				return s.machine.Enrolled()
+			}
+			return 0
+		},
+		Enrolled: func(ctx context.Context) ([]futago.Agent, error) {
+			s, err := m.session()
+			if err != nil {
+				return nil, err
+			}
+			return s.store.Agents(ctx)
+		},
+	})
+	return nil
+}
+
+// leads names the leader if this manager is the standby.
+func (m *Manager) leads() error {
+	ses, err := m.session()
+	if err == nil {
+		err = m.standby(ses)
+	}
+	return err
+}
+
+// groupAddresses caches the addresses of failover groups.
+type groupAddresses struct {
+	mu       sync.Mutex
+	revision uint64
+	all      map[netip.Addr]bool
+}
+
+// IsOfGroup implements [agents.Index].
+func (r roster) IsOfGroup(a netip.Addr) bool {
+	ses, err := r.m.session()
+	if err != nil {
+		return false
+	}
+	known := &ses.groupAddresses
+	known.mu.Lock()
+	defer known.mu.Unlock()
+	revision := ses.machine.Groups()
+	if known.all != nil && known.revision == revision {
+		return known.all[a]
+	}
+	site, err := ses.store.GroupSite(context.Background())
+	if err != nil {
+		return known.all[a]
+	}
+	known.revision, known.all = revision, map[netip.Addr]bool{}
+	for i := range site.Groups {
+		for _, resource := range site.Groups[i].Resources {
+			if resource.Address != nil {
+				known.all[resource.Address.Address.Addr()] = true
+			}
+		}
+	}
+	return known.all[a]
+}
