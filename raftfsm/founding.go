@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
-	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -25,11 +24,6 @@ const (
 	// foundingPoll is how often a member checks for its first commit, which the library does not announce.
 	foundingPoll = 5 * time.Millisecond
 )
-
-// FoundWith sets the source of a new cluster's initial documents. It is called only if [Open] creates the cluster.
-func (c *Config) FoundWith(documents func() (record.Batch, error)) {
-	c.initialDocuments = documents
-}
 
 // bootstrap writes the founding entries into an empty log. Only the founder's first
 // directory does, and the other members receive them from the leader.
@@ -51,8 +45,8 @@ func (n *Node) bootstrap(node member.Node, conf *raft.Config, trans raft.Transpo
 // foundingCommands returns the encoded entries that follow the voters.
 func (n *Node) foundingCommands() ([][]byte, error) {
 	proposals := []command.Proposal{command.Of(entry.RaiseVersion{To: clusterversion.Supported})}
-	if n.cfg.initialDocuments != nil {
-		documents, err := n.cfg.initialDocuments()
+	if n.cfg.InitialDocuments != nil {
+		documents, err := n.cfg.InitialDocuments()
 		if err != nil {
 			return nil, err
 		}

@@ -54,7 +54,8 @@ type Config struct {
 	// OpenLog opens the log in the data directory; raft-boltdb when nil.
 	OpenLog func(dir string) (LogStore, error)
 
-	initialDocuments func() (record.Batch, error) // see FoundWith
+	// InitialDocuments returns those of a new cluster. It is called only if [Open] creates the cluster.
+	InitialDocuments func() (record.Batch, error)
 }
 
 // Node is one Raft member: log, state machine, transport, forwarding to the

@@ -34,12 +34,12 @@ func TestFounding_SurvivesRestartAndAnotherLeader(t *testing.T) {
 	r := newRig(t, nil)
 	calls := 0
 	r.configure = func(c *raftfsm.Config) {
-		c.FoundWith(func() (record.Batch, error) {
+		c.InitialDocuments = func() (record.Batch, error) {
 			calls++
 			b := record.Batch{Sequence: record.Configuration}
 			err := notes.Put(&b, "first", "founded")
 			return b, err
-		})
+		}
 	}
 	r.start(futago.MemberA)
 	r.kill(futago.MemberA)

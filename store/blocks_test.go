@@ -94,7 +94,7 @@ func takeReadings(t *testing.T, s *Store) (r readings) {
 		{Text: "eth3", Host: "host2"},
 	} {
 		for _, q.Ascending = range []bool{true, false} {
-			f, err := NewFilter(q, nil)
+			f, err := NewFilter(q, nil, nil)
 			noError(t, err)
 			p, err := s.Page(ctx, f)
 			noError(t, err)

@@ -45,8 +45,8 @@ type Filter struct {
 // NewFilter validates q. Errors have CodeInvalid. A Filter is for one goroutine.
 //
 // What the facilities of q stand for is the caller's knowledge: origins are what is from
-// them, nil when q names none.
-func NewFilter(q futago.EventQuery, origins *futago.Origins) (*Filter, error) {
+// them, nil when q names none. With names, it also searches the line that uploaded MIBs give a trap.
+func NewFilter(q futago.EventQuery, origins *futago.Origins, names *mib.Table) (*Filter, error) {
 	if len(q.Facilities) > 0 && origins == nil {
 		return nil, futago.Errorf(futago.CodeInternal, "events of %v were requested without a node resolver", q.Facilities)
 	}
@@ -110,13 +110,10 @@ func NewFilter(q futago.EventQuery, origins *futago.Origins) (*Filter, error) {
 	f.where = w.String()
 	f.Host = strings.ToLower(strings.TrimSpace(q.Host))
 	f.Text = text.Parse(q.Text)
-	f.match, f.screen = text.NewMatcher(f.Text), f.Text.Screen(command.Dictionary())
+	f.match, f.screen = text.NewMatcher(f.Text, names), f.Text.Screen(command.Dictionary())
 	f.decode = f.Host != "" || len(f.Text) > 0 || f.Origins != nil
 	return f, nil
 }
-
-// UseNames has the filter also search the line that uploaded MIBs give a trap.
-func (f *Filter) UseNames(names *mib.Table) { f.match.UseNames(names) }
 
 // isLate reports whether an event belongs to the period by its sender's time.
 func (f *Filter) isLate(e *EventRow, t *futago.Trap) bool {

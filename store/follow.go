@@ -195,7 +195,7 @@ func (s *Store) Skim(ctx context.Context, fromID uint64, n int, visit func(*Even
 
 // SkipToKind returns an ID from lo to hi+1 such that no event from lo up to it has a kind. It reads no event.
 func (s *Store) SkipToKind(ctx context.Context, kind futago.Kind, lo, hi uint64) (id uint64, _ error) {
-	f, err := NewFilter(futago.EventQuery{Kinds: []futago.Kind{kind}}, nil)
+	f, err := NewFilter(futago.EventQuery{Kinds: []futago.Kind{kind}}, nil, nil)
 	if err != nil {
 		return lo, err
 	}

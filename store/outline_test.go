@@ -83,7 +83,7 @@ func TestPack_OutlinesOldBlocks(t *testing.T) {
 		_, err := tx.c.Exec("UPDATE event_spans SET outline = ? WHERE first = 1", sampleOutline())
 		return err
 	})
-	f, err := NewFilter(futago.EventQuery{}, nil)
+	f, err := NewFilter(futago.EventQuery{}, nil, nil)
 	noError(t, err)
 	for _, err := range []error{s.Check(t.Context()), s.Outlines(t.Context(), f, []uint64{3}, nil)} {
 		if futago.CodeOf(err) != futago.CodeCorrupt {

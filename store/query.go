@@ -71,7 +71,7 @@ func (f *Filter) event(e *EventRow) (ev futago.Event, ok bool, err error) {
 // blocks by the zone map. Filters on text, host and source look at every row
 // that the others leave; package search is for these, and for facilities.
 func (s *Store) Events(ctx context.Context, q futago.EventQuery) (futago.EventPage, error) {
-	f, err := NewFilter(q, nil)
+	f, err := NewFilter(q, nil, nil)
 	if err != nil {
 		return futago.EventPage{}, err
 	}

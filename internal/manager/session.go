@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/internal/alert/server/rules"
 	"github.com/futago/futago/internal/cluster/member"
 	"github.com/futago/futago/internal/cluster/single"
-	"github.com/futago/futago/internal/event/mib"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/server/jobalerts"
@@ -64,11 +63,12 @@ func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s.search, err = search.Open(ctx, search.Options{Path: m.dir.Path("search.db"), Store: s.store, Facilities: s.origins, Logger: m.log})
+	s.search, err = search.Open(ctx, search.Options{
+		Path: m.dir.Path("search.db"), Store: s.store, Facilities: s.origins, Names: m.services.Alerts.Names, Logger: m.log,
+	})
 	if err != nil {
 		return nil, err
 	}
-	s.search.UseNames(func(ctx context.Context) (*mib.Table, error) { return m.services.Alerts.Names(ctx) })
 	s.machine, err = machine.Open(ctx, s.store, machine.Options{Logger: m.log})
 	if err != nil {
 		return nil, err
@@ -80,8 +80,8 @@ func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
 	cfg := raftfsm.Config{
 		Dir: m.dir, Link: m.link, Timing: m.timing(), Store: s.store, Machine: s.machine, Logger: m.log,
 		LocalStatus: func() any { return m.localStatus() }, Now: m.now, KeepLog: int64(m.cfg.Log.Keep),
+		InitialDocuments: m.initialDocuments,
 	}
-	cfg.FoundWith(m.initialDocuments)
 	cfg.OnLeader, cfg.OnActing, cfg.OnLost = m.tether.now, m.acts, m.lost
 	if m.node.ThirdVote == member.ThirdVoteRegister {
 		vote, reg, err := m.register()

@@ -213,7 +213,7 @@ func (x *bothPaths) compare() {
 		var pages [2][]futago.Event
 		for i, m := range []*member{x.old, x.busy} {
 			page, err := m.s.Events(ctx, q)
-			f, _ := store.NewFilter(futago.EventQuery{Text: q.Text}, nil)
+			f, _ := store.NewFilter(futago.EventQuery{Text: q.Text}, nil, nil)
 			pages[i] = page.Events
 			if err == nil {
 				err = m.s.Lookup(ctx, f, ids, func(e futago.Event) bool { pages[i] = append(pages[i], e); return true })

@@ -14,18 +14,12 @@ import (
 // maxNamedTraps is for how many traps it is quicker to look up each OID than to read all traps.
 const maxNamedTraps = 16
 
-// UseNames has searches see the names of uploaded MIBs. Call it before the first search.
-// The index has none of them, because it depends only on the events.
-func (x *Index) UseNames(names func(context.Context) (*mib.Table, error)) {
-	x.names = names
-}
-
 // uploadedNames returns nil if a query has no use for them.
 func (x *Index) uploadedNames(ctx context.Context, q futago.EventQuery) (*mib.Table, error) {
-	if x.names == nil || q.Text == "" {
+	if x.o.Names == nil || q.Text == "" {
 		return nil, nil //nolint:nilnil // nil stands for no names
 	}
-	names, err := x.names(ctx)
+	names, err := x.o.Names(ctx)
 	if err != nil || len(names.Vocabulary().Words) == 0 {
 		return nil, err
 	}

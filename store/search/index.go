@@ -42,14 +42,16 @@ type Options struct {
 	// Facilities returns what is from some nodes and scopes. It fails with CodeInvalid for
 	// those that do not exist.
 	Facilities func(context.Context, []futago.FacilityID) (*futago.Origins, error)
-	Logger     *slog.Logger
+	// Names, if set, returns those of uploaded MIBs, which searches see too. The index has none
+	// of them, because it depends only on the events.
+	Names  func(context.Context) (*mib.Table, error)
+	Logger *slog.Logger
 }
 
 // Index is the search index. Its methods are safe for concurrent use.
 type Index struct {
-	o     Options
-	log   *slog.Logger
-	names func(context.Context) (*mib.Table, error) // see UseNames
+	o   Options
+	log *slog.Logger
 
 	// files guards db: queries hold it for reading, a rebuild for writing.
 	files sync.RWMutex
@@ -99,7 +101,7 @@ func Open(ctx context.Context, o Options) (*Index, error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	all, err := store.NewFilter(futago.EventQuery{Ascending: true}, nil)
+	all, err := store.NewFilter(futago.EventQuery{Ascending: true}, nil, nil)
 	if err != nil {
 		return nil, err
 	}

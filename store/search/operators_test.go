@@ -48,7 +48,7 @@ func TestIndex_OperatorsNamesAndLateEvents(t *testing.T) {
 	names := mib.NewTable([]mib.Module{{Objects: []mib.Object{
 		{Name: "upsOnBattery", OID: "1.3.6.1.4.1.318.0.5", Trap: true}, {Name: "upsState", OID: "1.3.6.1.4.1.318.2", Labels: mib.Labels{"1": "bypassed"}},
 	}}})
-	x.UseNames(func(context.Context) (*mib.Table, error) { return names, nil })
+	x.o.Names = func(context.Context) (*mib.Table, error) { return names, nil }
 	index(t, x, uint64(len(traps)-1)<<segShift+1)
 	want := func(q futago.EventQuery, events ...uint64) {
 		t.Helper()

@@ -56,11 +56,7 @@ func (x *Index) filter(ctx context.Context, q futago.EventQuery, names *mib.Tabl
 			return nil, err
 		}
 	}
-	f, err := store.NewFilter(q, origins)
-	if err == nil {
-		f.UseNames(names)
-	}
-	return f, err
+	return store.NewFilter(q, origins, names)
 }
 
 // walk is one query under way.

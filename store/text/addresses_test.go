@@ -7,7 +7,7 @@ import (
 )
 
 func TestMatch_Addresses(t *testing.T) {
-	finds := func(query string, t futago.Trap) bool { return NewMatcher(Parse(query)).Match(&t) }
+	finds := func(query string, t futago.Trap) bool { return NewMatcher(Parse(query), nil).Match(&t) }
 	macs := []string{"mac:00:1A:2B:3C:4D:5E", "00-1a-2b-3c-4d-5e", "host 001a.2b3c.4d5e.", "001a-2b3c-4d5e", "0x001a2b3c4d5e"}
 	for query, messages := range map[string][]string{
 		"192.0.2.1":         {"192.0.2.1.514 > x", "ip192.0.2.1", "192.0.2.1port", "outside:192.0.2.1/80", "[192.0.2.1]:22", "peer.192.0.2.1."},

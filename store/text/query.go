@@ -151,18 +151,15 @@ type Matcher struct {
 	phrases bool
 }
 
-// NewMatcher makes a matcher for q.
-func NewMatcher(q Query) *Matcher {
-	m := &Matcher{q: q, required: q.required(), missing: make([]bool, len(q))}
+// NewMatcher makes a matcher for q. names may be nil.
+func NewMatcher(q Query, names *mib.Table) *Matcher {
+	m := &Matcher{q: q, names: names, required: q.required(), missing: make([]bool, len(q))}
 	for _, c := range q {
 		m.addresses = m.addresses || inAddress(strings.Join(c.Tokens, ""))
 		m.phrases = m.phrases || len(c.Tokens) > 1
 	}
 	return m
 }
-
-// UseNames has the matcher also search the line that uploaded MIBs give a trap.
-func (m *Matcher) UseNames(names *mib.Table) { m.names = names }
 
 func (m *Matcher) fields(t *futago.Trap, visit func(string)) {
 	fields(t, visit, m.addresses)

@@ -20,7 +20,7 @@ func TestScreen_PassesWhatMatches(t *testing.T) {
 		encoded := pieces.Draw(t, "before") + trap.Message + pieces.Draw(t, "after")
 		Fields(trap, func(s string) {
 			Tokens(s, nil, func(token []byte) {
-				if q := Parse(string(token)); NewMatcher(q).Match(trap) && !q.Screen([]string{"Bare"})([]byte(encoded)) {
+				if q := Parse(string(token)); NewMatcher(q, nil).Match(trap) && !q.Screen([]string{"Bare"})([]byte(encoded)) {
 					t.Errorf("%q is ruled out for %q", encoded, token)
 				}
 			})

@@ -52,7 +52,7 @@ func TestPlainTextIsNormal(t *testing.T) {
 }
 
 func match(typed, message string) bool {
-	return NewMatcher(Parse(typed)).Match(&futago.Trap{Message: message})
+	return NewMatcher(Parse(typed), nil).Match(&futago.Trap{Message: message})
 }
 
 func TestMatch(t *testing.T) {
@@ -96,7 +96,7 @@ func TestMatch(t *testing.T) {
 func TestMatch_LineOfTheList(t *testing.T) {
 	trap := &futago.Trap{Message: "Failed password", Syslog: &futago.SyslogFields{App: "sshd", ProcID: "7"}}
 	for typed, want := range map[string]bool{`"sshd[7]: Failed password"`: true, `-"sshd[7]: Failed"`: false, `"cron[7]: Failed"`: false} {
-		if got := NewMatcher(Parse(typed)).Match(trap); got != want {
+		if got := NewMatcher(Parse(typed), nil).Match(trap); got != want {
 			t.Errorf("%q: %v", typed, got)
 		}
 	}
@@ -111,7 +111,7 @@ func TestMatch_FieldsStayApart(t *testing.T) {
 	for typed, want := range map[string]bool{
 		"two three": true, `"two three"`: false, "1.3.6.1.6.3.1.1.5.3": true, "eth7 power われ": true,
 	} {
-		if got := NewMatcher(Parse(typed)).Match(trap); got != want {
+		if got := NewMatcher(Parse(typed), nil).Match(trap); got != want {
 			t.Errorf("%q: %v", typed, got)
 		}
 	}
@@ -159,7 +159,7 @@ func FuzzParse(f *testing.F) {
 				t.Fatalf("empty clause in %v", q)
 			}
 		}
-		NewMatcher(q).Match(&futago.Trap{Message: message})
+		NewMatcher(q, nil).Match(&futago.Trap{Message: message})
 		for _, tok := range tokens(message) {
 			if len(tok) > MaxToken+utf8.UTFMax || !utf8.ValidString(tok) {
 				t.Fatalf("token %q", tok)

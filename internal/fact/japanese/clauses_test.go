@@ -35,12 +35,12 @@ internal/job/engine/*.go
 internal/job/trigger/step.go
 internal/manager/judge.go
 internal/manager/maintenance.go
-internal/manager/owngroup.go
-internal/manager/groups.go
+internal/failover/server/groupservice/owngroup.go
+internal/failover/server/groupservice/groups.go
 internal/manager/reign.go
 internal/manager/status.go
 internal/manager/halted.go
-internal/manager/serve/alertsilences.go
+internal/alert/server/alertservice/silences.go
 internal/manager/*.go maySwitch handOver standby notLeading ForwardChange hostFencing assess explain problem
 internal/recovery/forecast/*.go
 internal/run/server/agents/*.go status doubt wrongPlatform alsoServes Host mayServe

@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
-	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/governor"
 )
@@ -15,12 +14,6 @@ import (
 // faultSettles is how long the hosts' checks must differ before one host is blamed. They notice
 // the beginning and the end of a shared fault at different times.
 const faultSettles = 4 * time.Second
-
-// SetHosts gives the hosts' conditions, and how often in an hour a network fault may move a group.
-func (w *World) SetHosts(conditions map[futago.MemberID]groupdef.Host, movesPerHour int) {
-	w.conditions = conditions
-	w.movesPerHour = movesPerHour
-}
 
 // settled reports whether a condition has lasted for some time, and otherwise plans again then.
 func (p *planner) settled(since time.Time, d time.Duration) bool {
@@ -35,7 +28,7 @@ func (p *planner) settled(since time.Time, d time.Duration) bool {
 }
 
 func (p *planner) networkFails(h futago.MemberID) bool {
-	return p.settled(p.conditions[h].NetworkFault, faultSettles)
+	return p.settled(p.Conditions[h].NetworkFault, faultSettles)
 }
 
 // avoided says why a host should only get the groups that cannot run elsewhere, or returns nil.
@@ -72,7 +65,7 @@ func (p *planner) refuge(g *futago.Group, s *futago.GroupState, since time.Time)
 // evacuate moves a group off a host in maintenance.
 func (p *planner) evacuate(g *futago.Group, s futago.GroupState) {
 	to, why := p.other(s.Host), groupfact.InMaintenance.New(s.Host)
-	no := cmp.Or(p.refuge(g, &s, p.conditions[s.Host].Maintenance), p.cannotRun(g, to), p.avoided(to))
+	no := cmp.Or(p.refuge(g, &s, p.Conditions[s.Host].Maintenance), p.cannotRun(g, to), p.avoided(to))
 	if no != nil {
 		p.problem(g, groupfact.StaysBarred.New(why, []*futago.Fact{no}))
 		return
@@ -84,16 +77,16 @@ func (p *planner) evacuate(g *futago.Group, s futago.GroupState) {
 func (p *planner) unreachable(g *futago.Group, s futago.GroupState) {
 	to := p.other(s.Host)
 	why := groupfact.NetworkFails.New(s.Host)
-	no := p.refuge(g, &s, p.conditions[s.Host].NetworkFault)
+	no := p.refuge(g, &s, p.Conditions[s.Host].NetworkFault)
 	switch {
 	case no != nil:
 	case g.Manual:
 		no = groupfact.NeedsStart.New()
-	case p.networkMoves(&s) >= min(p.movesPerHour, maxFailures):
+	case p.networkMoves(&s) >= min(p.MovesPerHour, maxFailures):
 		no = groupfact.LimitReached.New(groupfact.NetworkCheck.New())
-	case p.conditions[to].Healthy.IsZero():
+	case p.Conditions[to].Healthy.IsZero():
 		no = groupfact.NotHealthy.New(to)
-	case !p.settled(p.conditions[to].Healthy, faultSettles), !p.settled(s.Since, governor.FirstHold):
+	case !p.settled(p.Conditions[to].Healthy, faultSettles), !p.settled(s.Since, governor.FirstHold):
 		p.problem(g, why)
 		return
 	}

@@ -16,10 +16,10 @@ func TestPlan_Placement(t *testing.T) {
 		s.pass(time.Minute).broken["a"] = ""
 	}
 	maintain := func(h futago.MemberID) func(*story) {
-		return func(s *story) { s.conditions = conditions{h: {Maintenance: s.now}} }
+		return func(s *story) { s.Conditions = conditions{h: {Maintenance: s.now}} }
 	}
 	lose := func(h futago.MemberID) func(*story) { return func(s *story) { s.silent[h] = true } }
-	unplug := func(s *story) { s.conditions = conditions{"a": {NetworkFault: s.now}, "b": {Healthy: epoch}} }
+	unplug := func(s *story) { s.Conditions = conditions{"a": {NetworkFault: s.now}, "b": {Healthy: epoch}} }
 	say := func(verb futago.GroupVerb, h futago.MemberID) func(*story) {
 		return func(s *story) {
 			if err := s.word(verb, h); err != nil {
@@ -40,7 +40,7 @@ func TestPlan_Placement(t *testing.T) {
 		"maintenance, and b fails":      {steps{func(s *story) { s.broken["b"] = "m" }, maintain("a")}, "a", 2},
 		"failover into maintenance":     {steps{maintain("b"), lose("a")}, "b", 1},
 		"network fault":                 {steps{unplug}, "b", 1},
-		"network fault, b is unhealthy": {steps{func(s *story) { unplug(s); delete(s.conditions, "b") }}, "a", 0},
+		"network fault, b is unhealthy": {steps{func(s *story) { unplug(s); delete(s.Conditions, "b") }}, "a", 0},
 		"network fault, manual":         {steps{func(s *story) { s.Groups[0].Manual = true; clear(s.absent) }, unplug}, "a", 0},
 		"longer lease":                  {steps{func(s *story) { s.Groups[0].Lease = futago.Duration(2 * time.Minute) }, lose("a")}, "a", 0},
 		"held":                          {steps{say(verbHold, ""), failsOnA, maintain("a"), lose("a")}, "a", 0},
@@ -49,7 +49,7 @@ func TestPlan_Placement(t *testing.T) {
 		"released":                      {steps{say(verbHold, ""), say(verbRelease, ""), lose("a")}, "b", 1},
 	} {
 		s := newStory(futago.Group{Name: "files"}).pass(time.Minute)
-		s.movesPerHour = 6
+		s.MovesPerHour = 6
 		first := s.States[0].Grant
 		for _, step := range c.play {
 			step(s)
@@ -64,11 +64,11 @@ func TestPlan_Placement(t *testing.T) {
 
 func TestPlan_NetworkMovesAreLimited(t *testing.T) {
 	s := newStory(futago.Group{Name: "files"}).pass(time.Minute)
-	s.movesPerHour = 6
+	s.MovesPerHour = 6
 	first := s.States[0].Grant
 	for range 100 {
 		h := s.States[0].Host
-		s.conditions = conditions{h: {NetworkFault: s.now}, h.Peer(): {Healthy: s.now}}
+		s.Conditions = conditions{h: {NetworkFault: s.now}, h.Peer(): {Healthy: s.now}}
 		s.pass(20 * time.Second)
 	}
 	moves := s.States[0].Grant - first

@@ -7,15 +7,12 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// SetQuorum says which members the leader depends on.
-func (w *World) SetQuorum(q groupdef.Quorum) { w.quorum = q }
-
 // mayBeExempt reports whether a group's host may be running it without a lease, although it is not held.
 func mayBeExempt(s *futago.GroupState) bool { return s.Exempt || s.ExemptionEnds }
 
 // endsQuorum reports whether a host is going down, and no leader will remain without its manager.
 func (w *World) endsQuorum(h futago.MemberID) bool {
-	return w.quorum == groupdef.BothManagers && w.heard[h].Leaving
+	return w.Quorum == groupdef.BothManagers && w.heard[h].Leaving
 }
 
 // lingers reports whether such a host must wait for the other to learn of an exemption.
@@ -29,14 +26,14 @@ func (w *World) lingers(h futago.MemberID) bool {
 // irreplaceable reports whether a lease could only stop a group on a host, and never let it fail over.
 func (p *planner) irreplaceable(g *futago.Group, h futago.MemberID) bool {
 	other := p.other(h)
-	onlyHost := p.quorum == groupdef.OneManager || !slices.Contains(g.HostList(), other)
+	onlyHost := p.Quorum == groupdef.OneManager || !slices.Contains(g.HostList(), other)
 	if !p.pair.OfManagers() {
 		return onlyHost || p.inMaintenance(other) && p.isAway(other)
 	}
 	return onlyHost || p.endsQuorum(other) && p.well(other, p.now) || p.lastHost(h)
 }
 
-func (p *planner) inMaintenance(h futago.MemberID) bool { return !p.conditions[h].Maintenance.IsZero() }
+func (p *planner) inMaintenance(h futago.MemberID) bool { return !p.Conditions[h].Maintenance.IsZero() }
 
 // isAway reports whether a host is silent, and has no orders that this log lacks.
 func (p *planner) isAway(h futago.MemberID) bool {
@@ -52,7 +49,7 @@ func (p *planner) isExpected(h futago.MemberID) bool {
 // lastHost reports whether no other manager could lead, and no other host could renew a lease.
 // Only a forced takeover can then move a group without this log, and that waits for this host.
 func (p *planner) lastHost(h futago.MemberID) bool {
-	alone := p.quorum == groupdef.LastManager && h == p.Leader
+	alone := p.Quorum == groupdef.LastManager && h == p.Leader
 	return alone && p.isAway(p.other(h))
 }
 

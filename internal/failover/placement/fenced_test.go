@@ -21,7 +21,7 @@ func TestSilentHostWithFenceDevice(t *testing.T) {
 	} {
 		s := newStory(futago.Group{Name: "files", Hosts: []futago.MemberID{"b", "a"}}).pass(time.Minute)
 		s.silent["b"], s.Answers = true, map[futago.MemberID]bool{"b": c.answers}
-		s.SetHostFencing(s.Leader.Peer(), true, c.off)
+		s.Fencing = map[futago.MemberID]FenceState{s.Leader.Peer(): {true, c.off}}
 		if got := s.pass(c.after).States[0].Host; got != c.host || s.AwaitsFenceOf(s.Leader.Peer(), s.now) != (got == "b") {
 			t.Errorf("%s: the group is on %s", name, got)
 		}
@@ -32,7 +32,7 @@ func TestLongWaitForFencingNeedsOperator(t *testing.T) {
 	for after, want := range map[time.Duration]bool{Patience: false, time.Minute: true} {
 		s := newStory(futago.Group{Name: "files", Hosts: []futago.MemberID{"b", "a"}}).pass(time.Minute)
 		s.silent["b"] = true
-		s.SetHostFencing(s.Leader.Peer(), true, false)
+		s.Fencing = map[futago.MemberID]FenceState{s.Leader.Peer(): {true, false}}
 		s.pass(after)
 		g := futago.GroupStatus{Group: s.Groups[0], State: s.States[0], ProblemFact: ProblemFacts(s.World, s.now)["files"]}
 		Describe(&g)
@@ -45,14 +45,16 @@ func TestLongWaitForFencingNeedsOperator(t *testing.T) {
 func TestLongLeaseIsAwaitedAfterTheVoteHasMoved(t *testing.T) {
 	for name, leave := range map[string]func(*World, time.Time){
 		"the same leader": func(w *World, _ time.Time) {
-			w.SetFenceVote(true, time.Time{})
+			w.NoteFenceVote(true, time.Time{})
 			if lease := w.Orders("b").Lease.D(); lease != 30*time.Second {
 				t.Errorf("the lease is %s", lease)
 			}
-			w.SetFenceVote(false, time.Time{})
+			w.NoteFenceVote(false, time.Time{})
 		},
-		"another leader":                 func(w *World, now time.Time) { w.SetFenceVote(false, now) },
-		"one that has not learned of it": func(w *World, _ time.Time) { w.SetHostFencing(w.Leader.Peer(), true, false) },
+		"another leader": func(w *World, now time.Time) { w.NoteFenceVote(false, now) },
+		"one that has not learned of it": func(w *World, _ time.Time) {
+			w.Fencing = map[futago.MemberID]FenceState{w.Leader.Peer(): {true, false}}
+		},
 	} {
 		s := newStory(futago.Group{Name: "files", Hosts: []futago.MemberID{"b", "a"}}).pass(time.Minute)
 		leave(s.World, s.now)
@@ -68,8 +70,8 @@ func TestFailoverCauseNamesAConfirmedFence(t *testing.T) {
 	for _, fencing := range []time.Duration{0, time.Minute} {
 		s := newStory(futago.Group{Name: "files", Hosts: []futago.MemberID{"b", "a"}}).pass(time.Minute)
 		s.silent["b"], s.Answers = true, map[futago.MemberID]bool{"b": false}
-		s.SetHostFencing(s.Leader.Peer(), true, false)
-		s.pass(fencing).SetHostFencing(s.Leader.Peer(), true, true)
+		s.Fencing = map[futago.MemberID]FenceState{s.Leader.Peer(): {true, false}}
+		s.pass(fencing).Fencing = map[futago.MemberID]FenceState{s.Leader.Peer(): {true, true}}
 		if why := s.pass(time.Second).States[0].Why; !strings.HasSuffix(why, "Cause: host b is silent (the host is confirmed to be powered off)") {
 			t.Errorf("fenced after %s: %s", fencing, why)
 		}

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/controllerlink"
 	"github.com/futago/futago/internal/test/tier"
 )
@@ -22,8 +23,8 @@ type fenceSim struct {
 
 func (m *fenceSim) inform(i int, d *deputy) {
 	w, peer := d.world, m.hosts[1-i]
-	w.SetFenceVote(m.vote, m.voteLeft)
-	w.SetHostFencing(w.Leader.Peer(), m.device && m.without != "confirmed off", m.fencedAt[w].After(w.last(peer.id)))
+	w.NoteFenceVote(m.vote, m.voteLeft)
+	w.Fencing = map[futago.MemberID]FenceState{w.Leader.Peer(): {m.device && m.without != "confirmed off", m.fencedAt[w].After(w.last(peer.id))}}
 	if m.without == "longest lease" {
 		w.hadFenceVote, w.voteLeft = m.vote, time.Time{}
 	}

@@ -94,7 +94,7 @@ func (p *planner) releasing(g *futago.Group, s futago.GroupState) {
 		p.step(s, groupfact.Released.New())
 		return
 	}
-	if p.fencing[s.Host].possible {
+	if p.Fencing[s.Host].Possible {
 		p.again(p.now.Add(fencePoll))
 	}
 	if !p.now.Before(p.silentFrom(s.Host)) {

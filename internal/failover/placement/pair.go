@@ -9,13 +9,12 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// SetPair says whose groups and hosts the world has. The default is the managers' pair.
+// ChangePair says whose groups and hosts the world has. The default is the managers' pair.
 // The groups of any other must name their hosts; see [groupdef.Pair.Resolve].
-func (w *World) SetPair(p groupdef.Pair) {
+func (w *World) ChangePair(p groupdef.Pair) {
 	for _, h := range w.pair.Without(p) {
 		delete(w.heard, h)
 		delete(w.missed, h)
-		delete(w.fencing, h)
 	}
 	w.pair = p
 }

@@ -79,8 +79,8 @@ func newPairSim(seed uint64, without string) *pairSim {
 	m.hostTick = func(h *machine) { m.tickHost(m.host(h.id)) }
 	m.beforePlan = func(_ int, d *deputy) {
 		w := d.world
-		w.conditions, w.movesPerHour = m.conditions, 6
-		w.takeover = m.takeover
+		w.Conditions, w.MovesPerHour = m.conditions, 6
+		w.Takeover = m.takeover
 		switch without {
 		case "wait for an exempt node":
 			w.States[0].Exempt = w.States[0].Exempt && !w.States[0].Leaving
@@ -165,14 +165,14 @@ func (m *pairSim) reportGroup(h *pairHost) {
 	m.send(func() {
 		d := m.managers[m.leader]
 		d.world.Hear(r, at(m.now))
-		d.world.quorum = groupdef.AnyTwo
+		d.world.Quorum = groupdef.AnyTwo
 		if m.now < m.voteAway && m.without != "exemption" {
-			d.world.quorum = groupdef.BothManagers
+			d.world.Quorum = groupdef.BothManagers
 		}
 		if m.alone == d.world.Leader && m.without != "last host" {
-			d.world.quorum = groupdef.LastManager
+			d.world.Quorum = groupdef.LastManager
 		}
-		d.world.takeover = m.takeover
+		d.world.Takeover = m.takeover
 		d.look = m.now
 		if d.world.Adopts(h.id) {
 			return

@@ -279,7 +279,7 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 	default:
 		gone := p.goneFrom(&s)
 		if p.now.Before(gone) {
-			if p.fencing[from].possible {
+			if p.Fencing[from].Possible {
 				p.again(p.now.Add(fencePoll))
 			}
 			if p.again(gone); silent {
@@ -436,7 +436,7 @@ func (p *planner) lost(g *futago.Group, s futago.GroupState) {
 	}
 	h, no, _ := p.choose(g, &s, s.Host)
 	if h == "" {
-		needsConfirmation := mayBeExempt(&s) && len(g.HostList()) > 1 && !p.fencing[s.Host].possible
+		needsConfirmation := mayBeExempt(&s) && len(g.HostList()) > 1 && !p.Fencing[s.Host].Possible
 		if needsConfirmation {
 			no = append(no, groupfact.AwaitsExempt.New(s.Host, g.Name))
 		}

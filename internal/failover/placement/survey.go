@@ -41,7 +41,7 @@ func (p *planner) awaitsAnswer(g *futago.Group, s *futago.GroupState, h futago.M
 		p.again(p.silentFrom(h))
 		return !p.answered(g, s, h)
 	}
-	if p.off(h) || p.quorum == groupdef.OneManager || !p.heard[p.other(h)].Surveys {
+	if p.off(h) || p.Quorum == groupdef.OneManager || !p.heard[p.other(h)].Surveys {
 		return false
 	}
 	return !p.settled(p.heard[p.other(h)].Since, p.Lease)

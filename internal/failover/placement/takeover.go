@@ -4,23 +4,18 @@ import (
 	"slices"
 
 	"github.com/futago/futago/internal/fact/groupfact"
-	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/futago"
 )
 
-// SetTakeover gives the forced takeover that this manager has made, if any. Its log may then lack
-// grants, holds and exemptions of the other host. It must be called before the first orders.
-func (w *World) SetTakeover(t groupdef.Takeover) { w.takeover = t }
-
 // takeoverIsNew reports whether the log does not know of this manager's takeover yet.
 func (w *World) takeoverIsNew() bool {
-	return w.takeover.ID != "" && w.takeover.ID != w.host(w.Leader.Peer()).Takeover
+	return w.Takeover.ID != "" && w.Takeover.ID != w.host(w.Leader.Peer()).Takeover
 }
 
 // unconfirmed reports whether a host may run groups under orders that this log lacks.
 func (w *World) unconfirmed(h futago.MemberID) bool {
 	if h == w.Leader.Peer() && w.takeoverIsNew() {
-		return !w.takeover.Off
+		return !w.Takeover.Off
 	}
 	return w.host(h).Unconfirmed
 }
@@ -67,12 +62,12 @@ func (p *planner) recordTakeover() {
 		return
 	}
 	h := p.host(p.Leader.Peer())
-	h.Takeover = p.takeover.ID
-	h.Unconfirmed = !p.takeover.Off && len(p.Groups) > 0
+	h.Takeover = p.Takeover.ID
+	h.Unconfirmed = !p.Takeover.Off && len(p.Groups) > 0
 	switch {
 	case h.Unconfirmed:
 		p.recordHost(h, groupfact.HostUnconfirmed.New())
-	case p.takeover.Off:
+	case p.Takeover.Off:
 		p.endExemptions(h.Host)
 		p.recordHost(h, groupfact.HostConfirmedOff.New(""))
 	default:

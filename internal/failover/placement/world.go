@@ -37,21 +37,24 @@ type World struct {
 	// missed is when each host was first found overdue while the other one reported.
 	missed map[futago.MemberID]time.Time
 
-	pair groupdef.Pair // see SetPair
+	pair groupdef.Pair // see ChangePair
 
-	fencing map[futago.MemberID]fenceState // see SetHostFencing
-
-	// See SetHosts and SetQuorum.
-	quorum       groupdef.Quorum
-	conditions   map[futago.MemberID]groupdef.Host
-	movesPerHour int
+	// Fencing says which hosts can be fenced, and which are confirmed off.
+	Fencing map[futago.MemberID]FenceState
+	// Quorum says which members the leader depends on.
+	Quorum groupdef.Quorum
+	// Conditions are those of the hosts, and MovesPerHour is how often a network fault may move a group.
+	Conditions   map[futago.MemberID]groupdef.Host
+	MovesPerHour int
 
 	// UndoesMoves says that the log can record [futago.GroupState.StopFails].
 	UndoesMoves bool
 
-	takeover groupdef.Takeover // see SetTakeover
+	// Takeover is the forced takeover that this manager has made, if any. Its log may then lack
+	// grants, holds and exemptions of the other host. It must be known before the first orders.
+	Takeover groupdef.Takeover
 
-	// See SetFenceVote.
+	// See NoteFenceVote.
 	fenceVote, hadFenceVote bool
 	voteLeft                time.Time
 }

@@ -37,7 +37,7 @@ var remainingNotes = map[string]map[string]string{
 		"httpapi/internal/jobapi/limited.go":            "a role's way to enable a trigger again",
 		"httpapi/usertokens.go":                         "the tokens that the request keeps or revokes",
 		"internal/manager/catalog/repository.go":        "what goes with a node or scope",
-		"internal/manager/serve/alerts.go":              "work that any later success would supersede",
+		"internal/alert/server/alertservice/alerts.go":  "work that any later success would supersede",
 		"internal/monitoring/templates/displace.go":     "the name of a template's monitor",
 		"internal/monitoring/templates/follow.go":       "the edits that a new definition replaces or keeps",
 		"internal/monitoring/templates/planmonitors.go": "a secret of a monitor that --replace rewrites",
@@ -93,7 +93,7 @@ var remainingNotes = map[string]map[string]string{
 }
 
 var (
-	givesNote = regexp.MustCompile(`warning\.Add\(|\bwarnf?\((ctx, |input|fact\.|")|[nN]otes = append|Warnings = append|\tWarn: +func\(\w+ \*`)
+	givesNote = regexp.MustCompile(`warning\.Add\(|Request\.Note\(|\bwarnf?\((ctx, |input|fact\.|")|[nN]otes = append|Warnings = append|writer\.warnings = append|\tWarn: +func\(\w+ \*`)
 	// writesNoNotes matches the files whose warnings go to a log, and the notes of a calendar's days.
 	writesNoNotes = regexp.MustCompile(`^agent/|^internal/calendar/|sso|_test\.go$`)
 )

@@ -53,7 +53,7 @@ type Options struct {
 	Balancer *balancer.Balancer
 	// Fencer powers off the peer's host, if that has a fence device.
 	Fencer *fencing.Fencer
-	// FenceVote returns the arguments of [placement.World.SetFenceVote].
+	// FenceVote returns the arguments of [placement.World.NoteFenceVote].
 	FenceVote func() (active bool, left time.Time)
 	// Served returns the nodes that an agent serves, and AgentIssuer is the key of the agents' CA.
 	Served      func(futago.Agent) (current, former []futago.FacilityID, err error)
@@ -182,10 +182,11 @@ func (c *Coordinator) plan(p *pair, now time.Time) []placement.Step {
 	if !p.OfManagers() {
 		c.observeNodes(p, now)
 	}
+	p.world.Fencing = map[futago.MemberID]placement.FenceState{}
 	for _, h := range p.Hosts() {
 		fencer := c.fencerOf(h)
 		off := fencer != nil && fencer.Off()
-		p.world.SetHostFencing(h, fencer != nil && c.fenceable[h], off)
+		p.world.Fencing[h] = placement.FenceState{Possible: fencer != nil && c.fenceable[h], Off: off}
 	}
 	steps, next := placement.Plan(&p.world, now)
 	if len(steps) > 0 {

@@ -26,7 +26,7 @@ func (c *Coordinator) observeManagers(ctx context.Context, replica *task.Replica
 	vote, left := c.opts.FenceVote()
 	c.mu.Lock()
 	c.managers.world.Answers = reachable
-	c.managers.world.SetFenceVote(vote, left)
+	c.managers.world.NoteFenceVote(vote, left)
 	c.managers.due = time.Time{}
 	c.mu.Unlock()
 	return c.readHosts(ctx, replica, &c.managers.conditions)
@@ -82,8 +82,9 @@ func (c *Coordinator) readHosts(ctx context.Context, replica *task.Replica, last
 	defer c.mu.Unlock()
 	last.update(c.env.Member, status, work, time.Now())
 	c.quorum = quorum
-	c.managers.world.SetQuorum(quorum)
-	c.managers.world.SetHosts(last.of, c.opts.MovesPerHour)
+	c.managers.world.Quorum = quorum
+	c.managers.world.Conditions = last.of
+	c.managers.world.MovesPerHour = c.opts.MovesPerHour
 	return nil
 }
 
@@ -116,7 +117,8 @@ func (c *Coordinator) observeNodes(p *pair, now time.Time) {
 		}
 	}
 	p.conditions.take(now, readings)
-	p.world.SetHosts(p.conditions.of, c.opts.MovesPerHour)
+	p.world.Conditions = p.conditions.of
+	p.world.MovesPerHour = c.opts.MovesPerHour
 }
 
 // unshared returns a host's checks without those that have just failed on its peer, even once.

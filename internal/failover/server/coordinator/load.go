@@ -43,7 +43,7 @@ func (c *Coordinator) load(ctx context.Context, replica *task.Replica, last *sta
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.managers.world.SetTakeover(takeover)
+	c.managers.world.Takeover = takeover
 	c.takePairs(site.Pairs)
 	for _, p := range c.all() {
 		p.take(site)
@@ -82,7 +82,7 @@ func (c *Coordinator) takePairs(defined []groupdef.Pair) {
 // take gives a pair its part of the site, and has it planned.
 func (p *pair) take(site *groupdef.Site) {
 	w := &p.world
-	w.SetPair(p.Pair)
+	w.ChangePair(p.Pair)
 	w.Groups, w.States, w.Hosts = nil, nil, nil
 	for i := range site.Groups {
 		g := &site.Groups[i]
