@@ -49,7 +49,7 @@ $(BIN)/futago-%: FORCE
 
 FORCE:
 
-install: $(BIN)/futago ## start: on this host or into DESTDIR, below PREFIX (/usr/local); see docs/install.md
+install: $(BIN)/futago ## start: on this host or into DESTDIR, below PREFIX (/usr/local); see docs/guide/install.md
 	packaging/install.sh install
 
 uninstall: ## build: leaves data, configuration and users
@@ -59,13 +59,13 @@ uninstall: ## build: leaves data, configuration and users
 dist: ## build: build/dist: deb and rpm for amd64 and arm64, the Windows agent, the Ansible collection, the provider, container images, checksums
 	packaging/dist.sh
 
-container: optimised agent ## build: build/futago-container.tar, an image for Podman and Docker; see docs/container.md
+container: optimised agent ## build: build/futago-container.tar, an image for Podman and Docker; see docs/guide/container.md
 	SERVED_DIR=$(BIN) packaging/container.sh $(BIN)/futago $(shell $(GO) env GOARCH) build/futago-container.tar
 
 bin/nfpm:
 	env -u GOOS -u GOARCH GOBIN=$(CURDIR)/bin $(COMPILE) $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.1
 
-image: optimised ## build: build/futago.qcow2, .ova and .vhdx, a virtual machine with Debian and Futago; see docs/image.md
+image: optimised ## build: build/futago.qcow2, .ova and .vhdx, a virtual machine with Debian and Futago; see docs/guide/image.md
 	packaging/image.sh
 	packaging/ova.sh build/futago.qcow2 build/futago.ova
 	qemu-img convert -f qcow2 -O vhdx -o subformat=dynamic,block_size=1M build/futago.qcow2 build/futago.vhdx

@@ -1,5 +1,5 @@
 # `vagrant up` starts two managers and forms a cluster of them. `make lab` adds a third machine
-# as the witness. See docs/install.md.
+# as the witness. See docs/guide/install.md.
 require "shellwords"
 
 network = "192.168.56" # VirtualBox allows this one by default

@@ -6,7 +6,7 @@ import (
 	"io/fs"
 )
 
-//go:embed *.md *.png
+//go:embed README.md *.png guide reference development
 var pages embed.FS
 
 // Pages returns the manual as Markdown files. README.md is its table of contents.

@@ -17,7 +17,7 @@ import (
 // shared is an address that two hosts pass to each other.
 var shared = netip.MustParsePrefix("10.77.0.200/24")
 
-// Two hosts share an address, as docs/agents.md has it: A and B are their nodes, and X is
+// Two hosts share an address, as docs/guide/agents.md has it: A and B are their nodes, and X is
 // whichever has the address. Jobs of X follow it, and one that runs when it moves is brought
 // to its end where it is.
 func TestAgents_SharedAddress(t *testing.T) {

@@ -16,11 +16,11 @@ import (
 
 // rsyslogOfTheManual returns the manual's lines for TLS, with the lab's addresses and CA.
 func (s *site) rsyslogOfTheManual() string {
-	page, err := os.ReadFile("../docs/events.md")
+	page, err := os.ReadFile("../docs/guide/events.md")
 	s.must(err)
 	block := regexp.MustCompile("(?s)```\n(global\\(DefaultNetstreamDriverCAFile.*?)```").FindSubmatch(page)
 	if block == nil {
-		s.t.Fatal("docs/events.md has no lines for rsyslog over TLS")
+		s.t.Fatal("docs/guide/events.md has no lines for rsyslog over TLS")
 	}
 	return strings.NewReplacer(
 		"192.0.2.11", s.Lab.Addr("a").String(), "192.0.2.12", s.Lab.Addr("b").String(), "/etc/rsyslog.d/futago-ca.crt", s.receiver("a").CAFile,

@@ -13,7 +13,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// The rows of the table of faults in docs/third-vote.md, each against the whole
+// The rows of the table of faults in docs/guide/third-vote.md, each against the whole
 // product.
 
 func TestFault_StandbyDies(t *testing.T) {

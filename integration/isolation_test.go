@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// Two hosts and nothing else: the rows of the table in docs/third-vote.md.
+// Two hosts and nothing else: the rows of the table in docs/guide/third-vote.md.
 
 // isolated is a site without a third place. A busy machine must not look like a host
 // that was cut off, for who was has to ask.

@@ -14,7 +14,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// The rules of docs/reference-events.md, from the sender to the receipts.
+// The rules of docs/reference/events.md, from the sender to the receipts.
 
 func addr(l *lab.Lab, host string) netip.Prefix { return netip.PrefixFrom(l.Addr(host), 32) }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// What docs/third-vote.md tells an operator to do where no rule can help, with
+// What docs/guide/third-vote.md tells an operator to do where no rule can help, with
 // the commands that stand there.
 
 // stop ends processes as an operator does.

@@ -20,7 +20,7 @@ import (
 	"github.com/futago/futago/internal/test/tier"
 )
 
-// The destination is the one in docs/events.md.
+// The destination is the one in docs/guide/events.md.
 const syslogNGConfig = `@version: current
 options { time-reopen(1); use-dns(no); };
 source s_sys { unix-dgram(%q); };

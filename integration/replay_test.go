@@ -14,7 +14,7 @@ import (
 	"github.com/futago/futago/internal/recovery/replay"
 )
 
-// What docs/third-vote.md says under "Two histories": one manager works alone and
+// What docs/guide/third-vote.md says under "Two histories": one manager works alone and
 // dies, the other one is made to go on without it, and what the first one had is
 // brought in afterwards, when a new manager has taken its place already.
 func TestOperator_TwoHistories(t *testing.T) {

@@ -4,7 +4,7 @@
 # The long tier runs its marked tests and the packages of long.txt. The lab tier runs its marked tests, and any
 # other that skipped; features runs the ones in features.txt. Both begin with harness, which is the quick tier for
 # the packages of the lab itself. Only missed deadlines are rerun, and STRICT=1 fails those that no stall explains.
-# See docs/testing.md.
+# See docs/development/testing.md.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 case ${1-} in

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// toolsPrelude gives scripts the credentials and the tools of docs/automation.md.
+// toolsPrelude gives scripts the credentials and the tools of docs/guide/automation.md.
 const toolsPrelude = `
 	export HOME=$PWD/home FUTAGO_CA=$DATA_A/pki/ca.crt CHAT_URL=http://127.0.0.1:9/hooks/s3cret LC_ALL=C.UTF-8 TF_IN_AUTOMATION=1 TF_CLI_ARGS=-no-color
 	export PATH=$(dirname "$MANAGER"):$SOURCE/build/tofu/bin:$PATH TF_VAR_chat_url=$CHAT_URL
@@ -39,7 +39,7 @@ var guideFile = regexp.MustCompile("(?s)```\\w+\n# ([\\w/.]+\\.\\w+)\n(.*?)```")
 
 func writeGuideFiles(t *testing.T, dir string) {
 	t.Helper()
-	guide, err := os.ReadFile("../docs/automation.md")
+	guide, err := os.ReadFile("../docs/guide/automation.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ import (
 )
 
 // session is what an operator does on a host that is witness and manager, after
-// docs/install.md. What it prints is checked.
+// docs/guide/install.md. What it prints is checked.
 const session = `
 set -x
 as() { setpriv --reuid="$1" --regid="$1" --init-groups "${@:2}"; }

@@ -7,7 +7,7 @@ name: spare
 resources: [{name: ip, address: {address: 192.0.2.22/24}}]
 `
 
-// Both managers lose their data while each host runs a group. The test follows docs/backup.md.
+// Both managers lose their data while each host runs a group. The test follows docs/guide/backup.md.
 func TestGroups_Restore(t *testing.T) {
 	p := newBootedPair(t)
 	p.form()

@@ -33,7 +33,7 @@ const patchAndReboot = `
 patch-and-reboot() { touch /srv/patch-$1; while [ -e /srv/patch-$1 ]; do sleep 0.2; done; }
 `
 
-// TestGroups_PatchDay runs the script of docs/groups.md while the managers are restarted.
+// TestGroups_PatchDay runs the script of docs/guide/groups.md while the managers are restarted.
 func TestGroups_PatchDay(t *testing.T) {
 	t.Parallel()
 	p := newBootedPair(t)
@@ -51,7 +51,7 @@ func TestGroups_PatchDay(t *testing.T) {
 	p.start("nsenter", "--net=/run/netns/"+p.net+"w", "bash", "-c", "while sleep 0.5; do "+ask+" >>"+seen+"; done")
 	p.await("w", "test -s "+seen) // or the first move could come before the first query
 
-	script := regexp.MustCompile("(?s)## Patch both nodes\n\n```sh\n(.*?)```").FindStringSubmatch(read(t, "../docs/groups.md"))
+	script := regexp.MustCompile("(?s)## Patch both nodes\n\n```sh\n(.*?)```").FindStringSubmatch(read(t, "../docs/guide/groups.md"))
 	write(t, filepath.Join(p.shared, "patch.sh"), patchAndReboot+script[1]+"touch /srv/patched\n")
 	p.once("a", "systemd-run --unit patch bash /srv/patch.sh")
 	for _, node := range []string{"fs1", "fs2"} {

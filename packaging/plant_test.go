@@ -68,7 +68,7 @@ func (p *bootedPair) atFloatingAddress(path string) string {
 // manualSteps returns the host and command of each line that follows a prompt in a section of a page.
 func manualSteps(t *testing.T, page, heading string) [][]string {
 	t.Helper()
-	_, section, _ := strings.Cut(read(t, "../docs/"+page), "\n## "+heading+"\n")
+	_, section, _ := strings.Cut(read(t, "../docs/guide/"+page), "\n## "+heading+"\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	steps := regexp.MustCompile(`(?m)^ *([ab])# (.*)$`).FindAllStringSubmatch(section, -1)
 	if steps == nil {
@@ -77,7 +77,7 @@ func manualSteps(t *testing.T, page, heading string) [][]string {
 	return steps
 }
 
-// TestPlant_Restore loses both hosts, and follows docs/backup.md on two new ones.
+// TestPlant_Restore loses both hosts, and follows docs/guide/backup.md on two new ones.
 func TestPlant_Restore(t *testing.T) {
 	p := newPlant(t)
 	p.once("a", "echo twelve-characters >/srv/pass; futago backup /srv/plant1.tar.gz --passphrase-file /srv/pass")
@@ -140,7 +140,7 @@ curl() {
 export no_proxy='*' TOKEN=$(cat token)
 `
 
-// TestPlant_Tasks runs the tasks of docs/api.md as they are written, through the floating address.
+// TestPlant_Tasks runs the tasks of docs/guide/api.md as they are written, through the floating address.
 func TestPlant_Tasks(t *testing.T) {
 	p := newPlant(t)
 	p.once("a", `futago node set web1 --platform linux --host a --address 192.0.2.1
@@ -149,7 +149,7 @@ func TestPlant_Tasks(t *testing.T) {
 		futago job add broken --on web1 -- false; ! futago job run broken --wait`)
 	p.await("a", "futago alerts | grep job-failed")
 
-	_, tasks, _ := strings.Cut(read(t, "../docs/api.md"), "\n## Tasks\n")
+	_, tasks, _ := strings.Cut(read(t, "../docs/guide/api.md"), "\n## Tasks\n")
 	tasks, _, _ = strings.Cut(tasks, "\n## ")
 	script := killAtEachStep
 	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(tasks, -1) {

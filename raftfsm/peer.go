@@ -169,7 +169,7 @@ func writeJSON(w http.ResponseWriter, v any) {
 }
 
 // VerifyRead returns nil when this member, as leader, may serve a read that
-// shows every change acknowledged before the call (docs/third-vote.md, R8).
+// shows every change acknowledged before the call (docs/guide/third-vote.md, R8).
 //
 // The library's VerifyLeader is not used: it counts answers to heartbeats sent
 // before the call, and any answer of whatever term.

@@ -1,5 +1,5 @@
 // Command futago-guest runs inside a virtual machine. It loads the probes that the host asks
-// for and sends their records over the hypervisor's channel. See docs/guests.md.
+// for and sends their records over the hypervisor's channel. See docs/guide/guests.md.
 package main
 
 import (

@@ -13,7 +13,7 @@ import (
 
 // TestCalendarExamples tries what people copy from the handbook.
 func TestCalendarExamples(t *testing.T) {
-	page, err := os.ReadFile("../../docs/calendars.md")
+	page, err := os.ReadFile("../../docs/guide/calendars.md")
 	if err != nil {
 		t.Fatal(err)
 	}

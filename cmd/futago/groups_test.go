@@ -16,7 +16,7 @@ import (
 
 // TestGroupExamples tries what people copy from the handbook.
 func TestGroupExamples(t *testing.T) {
-	page, err := os.ReadFile("../../docs/groups.md")
+	page, err := os.ReadFile("../../docs/guide/groups.md")
 	if err != nil {
 		t.Fatal(err)
 	}

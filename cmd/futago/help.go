@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/cmd/futago/internal/cli"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/site/manual"
 	"github.com/futago/futago/internal/text/aligned"
 	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/internal/version"
@@ -140,7 +141,7 @@ func (c *helpCmd) Run(e *cli.Env, k *kong.Kong) error {
 
 func unknownTopic(k *kong.Kong, topic string) error {
 	refusal := futago.Errorf(futago.CodeInvalid, "%q is not a command or a page of the manual", topic)
-	topics := manualTopics()
+	topics := manual.Names()
 	for _, n := range k.Model.Children {
 		topics = append(topics, n.Name)
 	}

@@ -3,37 +3,45 @@ package main
 import (
 	"cmp"
 	"fmt"
-	"io/fs"
 	"strings"
 
 	"github.com/futago/futago/cmd/futago/internal/cli"
-	"github.com/futago/futago/docs"
 	"github.com/futago/futago/internal/site/manual"
 	"github.com/futago/futago/internal/text/lazy"
 )
 
 // pageLink matches a Markdown link to a page of the manual.
-var pageLink = lazy.MustCompile(`\[([^]]+)\]\(([a-z.-]+)\.md(#[^)]*)?\)`)
+var pageLink = lazy.MustCompile(`\[([^]]+)\]\(([\w./-]+\.md)(#[^)]*)?\)`)
 
 // manualPage returns a page for the terminal, where a link is the command that prints its target.
 // The empty topic is the table of contents.
 func manualPage(topic string) (page string, found bool) {
-	name := cmp.Or(strings.TrimSuffix(strings.TrimPrefix(topic, "docs/"), ".md"), "README")
-	text, err := fs.ReadFile(docs.Pages(), name+".md")
-	if err != nil {
+	file := manual.FileOf(manual.NameOf(strings.TrimPrefix(topic, "docs/")))
+	if topic == "" || file == manual.FileOf(manual.Contents) {
+		return manualContents(), true
+	}
+	if file == "" {
 		return "", false
 	}
-	if name == "README" {
-		return manualContents(string(text)), true
+	return pageLink().ReplaceAllStringFunc(string(manual.File(file)), func(link string) string { return asCommand(file, link) }), true
+}
+
+// asCommand returns the text of a file's link, and the command that prints its target if the manual has that.
+func asCommand(from, link string) string {
+	parts := pageLink().FindStringSubmatch(link)
+	target, _ := manual.Resolve(from, parts[2])
+	if target == "" {
+		return parts[1]
 	}
-	return pageLink().ReplaceAllString(string(text), "$1 (futago help --manual $2)"), true
+	return parts[1] + " (futago help --manual " + manual.NameOf(target) + ")"
 }
 
 // manualContents prints each topic of the contents' tables on its own line, below the subject of its row.
-func manualContents(page string) string {
+func manualContents() string {
+	file := manual.FileOf(manual.Contents)
 	var out strings.Builder
-	for line := range strings.Lines(page) {
-		links := pageLink().FindAllStringSubmatch(line, -1)
+	for line := range strings.Lines(string(manual.File(file))) {
+		links := pageLink().FindAllString(line, -1)
 		switch {
 		case strings.HasPrefix(line, "#"):
 			out.WriteString("\n" + line)
@@ -41,18 +49,10 @@ func manualContents(page string) string {
 			out.WriteString("\n" + strings.TrimSpace(strings.Split(line, "|")[1]) + "\n")
 		}
 		for _, link := range links {
-			out.WriteString("  " + link[1] + " (futago help --manual " + link[2] + ")\n")
+			out.WriteString("  " + asCommand(file, link) + "\n")
 		}
 	}
 	return strings.TrimPrefix(out.String(), "\n")
-}
-
-func manualTopics() []string {
-	pages, _ := fs.Glob(docs.Pages(), "*.md") // the pattern is valid
-	for i, page := range pages {
-		pages[i] = strings.TrimSuffix(page, ".md")
-	}
-	return pages
 }
 
 // shownHits is how many sections a search of the manual prints.

@@ -45,7 +45,7 @@ func manualCommands(page string) (commands [][]string) {
 
 // The scripts tutorial, production and guides run examples. This covers the others too.
 func TestCommandsOfTheManualParse(t *testing.T) {
-	pages, _ := filepath.Glob("../../docs/*.md")
+	pages, _ := filepath.Glob("../../docs/*/*.md")
 	count := 0
 	for _, page := range pages {
 		text, err := os.ReadFile(page)

@@ -13,7 +13,7 @@ import (
 
 // TestTriggerExamples tries what people copy from the handbook.
 func TestTriggerExamples(t *testing.T) {
-	page, err := os.ReadFile("../../docs/triggers.md")
+	page, err := os.ReadFile("../../docs/guide/triggers.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -21,7 +21,7 @@ func TestTriggerExamples(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	reference, err := os.ReadFile("../../docs/reference-jobs.md")
+	reference, err := os.ReadFile("../../docs/reference/jobs.md")
 	if err != nil {
 		t.Fatal(err)
 	}

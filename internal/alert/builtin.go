@@ -13,7 +13,7 @@ const CalendarExpiry = "calendar-expiry"
 const DeviceFailover = "device-failover"
 
 // BuiltIn names the alerts that Futago raises without a monitor or rule. A route that names
-// any other alert gets a warning. docs/built-in-alerts.md describes each.
+// any other alert gets a warning. docs/reference/built-in-alerts.md describes each.
 var BuiltIn = []string{
 	"address-taken",
 	"agent-clock",

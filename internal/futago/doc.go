@@ -5,5 +5,5 @@
 // calendars, failover groups, users, the cluster's status and settings, facts and coded errors. It validates
 // them, does no I/O and imports only the standard library, so every other package can depend on it.
 //
-// docs/architecture.md shows where each feature is implemented. Package client calls a manager's REST API.
+// docs/development/architecture.md shows where each feature is implemented. Package client calls a manager's REST API.
 package futago

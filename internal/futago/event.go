@@ -9,7 +9,7 @@ import (
 // stored and never reused.
 type Reason uint8
 
-// The reasons. See docs/reference-events.md for the rules that they belong to.
+// The reasons. See docs/reference/events.md for the rules that they belong to.
 const (
 	// ReasonFirst: no open event has this key; a new event was made.
 	ReasonFirst Reason = 1

@@ -11,7 +11,7 @@ import (
 type MemberID string
 
 // The three voters. A and B are managers. W is the third vote: a manager
-// without listeners, or a register without any process (docs/third-vote.md).
+// without listeners, or a register without any process (docs/guide/third-vote.md).
 const (
 	MemberA MemberID = "a"
 	MemberB MemberID = "b"

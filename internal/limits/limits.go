@@ -1,4 +1,4 @@
-// Package limits holds the limits that several packages enforce. docs/limits.md lists all.
+// Package limits holds the limits that several packages enforce. docs/reference/limits.md lists all.
 package limits
 
 // StreamsQueue is the name of the live streams among the queues of a manager's status.

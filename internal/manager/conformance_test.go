@@ -27,7 +27,7 @@ var conformancePosts = map[string]string{
 // noContent has the kinds whose PUT was released with 204.
 var noContent = []string{"job-queues", "groups", "triggers"}
 
-// noArrays has the answer of the kinds whose POST takes no array, which docs/api.md names.
+// noArrays has the answer of the kinds whose POST takes no array, which docs/guide/api.md names.
 var noArrays = map[string]int{"nodes": 405, "scopes": 405, "job-queues": 405, "users": 422}
 
 // TestEveryKindConforms sends the same requests for every kind, as a Go client at the standby.

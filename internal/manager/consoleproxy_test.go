@@ -28,7 +28,7 @@ func TestConsoleStatusPageBehindNginx(t *testing.T) {
 	c.admin.do(200, "PUT", "displays/public", fmt.Sprintf(page, "Orders are slow."))
 	link := replyOf[display.Link](c.admin, "displays/public/link").Path
 
-	manual, err := os.ReadFile("../../docs/recipes.md")
+	manual, err := os.ReadFile("../../docs/guide/recipes.md")
 	c.admin.s.must(err)
 	_, recipe, _ := strings.Cut(string(manual), "```nginx\n")
 	recipe, _, _ = strings.Cut(recipe, "```")

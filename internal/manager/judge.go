@@ -21,7 +21,7 @@ const caughtUp = forecast.InStep
 const clockTolerance = 2 * time.Second
 
 // judge finds the redundancy word and the findings, most urgent first. The
-// words are defined in docs/third-vote.md.
+// words are defined in docs/guide/third-vote.md.
 func judge(st *futago.ClusterStatus) {
 	j := &judgement{st: st}
 	differ := st.Equality.State == equalityDifferent

@@ -184,8 +184,8 @@ func TestEveryTypeHasAConstructorAndIsInTheManual(t *testing.T) {
 		if !someHas(selects, places...) {
 			t.Errorf("nothing constructs the checker of %s; add case c%s to %s", kind.Name, selects, places[0])
 		}
-		if !someHas(kind.Name+":", "docs/*.md") && !someHas("`"+kind.Name+"`", "docs/*windows*.md") {
-			t.Errorf("the manual has no example of %s; add one to docs/checks.md", kind.Name)
+		if !someHas(kind.Name+":", "docs/*/*.md") && !someHas("`"+kind.Name+"`", "docs/*/windows.md") {
+			t.Errorf("the manual has no example of %s; add one to docs/guide/checks.md", kind.Name)
 		}
 	}
 }

@@ -1,5 +1,5 @@
 // Package dedup judges whether a received copy of a trap is a new event, the
-// other manager's copy of one, or a repeat. docs/reference-events.md has the rules
+// other manager's copy of one, or a repeat. docs/reference/events.md has the rules
 // for operators.
 //
 // A Judge is pure: it reads no clock, draws no random number and does no I/O

@@ -39,7 +39,7 @@ func (r *results) reportSkips(out io.Writer) {
 			excused = append(excused, n)
 			continue
 		}
-		fmt.Fprintln(out, "      no tier runs it: see tier.Lab, tier.Lacks and tier.Elsewhere in docs/testing.md")
+		fmt.Fprintln(out, "      no tier runs it: see tier.Lab, tier.Lacks and tier.Elsewhere in docs/development/testing.md")
 		r.failed = append(r.failed, n)
 	}
 	r.skipped = excused

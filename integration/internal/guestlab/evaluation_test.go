@@ -120,5 +120,5 @@ func TestEvaluation(t *testing.T) {
 	say("\n6. Futago has stored each report as an event of its guest. Rules can raise alerts from these events.")
 	say("\n$ futago probe events web-a\n%s", s.shows("Kernel panic", "probe", "events", "web-a"))
 	say("$ futago probe events web-b\n%s", s.shows("Out of memory", "probe", "events", "web-b"))
-	say("The probes caught all three faults. The demo now removes its guests and managers. To probe your own guests, see docs/guests.md.")
+	say("The probes caught all three faults. The demo now removes its guests and managers. To probe your own guests, see docs/guide/guests.md.")
 }

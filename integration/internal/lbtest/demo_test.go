@@ -55,7 +55,7 @@ func TestDemo(t *testing.T) {
 	s.showSetup()
 	s.showDeadServer()
 	s.showFailover()
-	say("\nThe demo now removes its virtual machine. To set up your own service, see docs/load-balancer.md.")
+	say("\nThe demo now removes its virtual machine. To set up your own service, see docs/guide/load-balancer.md.")
 }
 
 func (s *site) showSetup() {

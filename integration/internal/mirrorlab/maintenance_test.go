@@ -1,6 +1,6 @@
 package mirrorlab
 
-// The steps in this file follow "Maintain the mirror" in docs/fileserver.md.
+// The steps in this file follow "Maintain the mirror" in docs/guide/fileserver.md.
 
 // stopService ends futago-groups as systemctl stop would, and waits for it.
 func (s *fileServer) stopService(g *guest) {

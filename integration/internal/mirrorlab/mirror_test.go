@@ -10,7 +10,7 @@ import (
 
 const show = "futago groups show files"
 
-// fileServer is the site of docs/fileserver.md, with a client that keeps writing.
+// fileServer is the site of docs/guide/fileserver.md, with a client that keeps writing.
 type fileServer struct {
 	*site
 	client *smbClient
@@ -289,7 +289,7 @@ func (s *fileServer) unsafeConfiguration() {
 
 // example returns the YAML block of the guide that has a text.
 func (s *fileServer) example(text string) string {
-	page, err := os.ReadFile("../../../docs/fileserver.md")
+	page, err := os.ReadFile("../../../docs/guide/fileserver.md")
 	s.must(err)
 	for block := range strings.SplitSeq(string(page), "```") {
 		body, yaml := strings.CutPrefix(block, "yaml\n")

@@ -34,7 +34,7 @@ func client(dial func(ctx context.Context) (net.Conn, error)) *http.Client {
 
 // ServeHTTP answers the others' requests until ctx ends. On return nothing is
 // answered any more, on no connection: whoever comes next speaks for this member, and
-// an answer of the past would be taken for evidence of the present (docs/third-vote.md, R8).
+// an answer of the past would be taken for evidence of the present (docs/guide/third-vote.md, R8).
 func (l *Link) ServeHTTP(ctx context.Context, h http.Handler) error {
 	var running sync.RWMutex // held while a request is answered
 	over := false

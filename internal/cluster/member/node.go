@@ -32,7 +32,7 @@ import (
 // higher one is refused.
 const Format = 1
 
-// ThirdVote is the kind of third vote that the site chose (docs/third-vote.md).
+// ThirdVote is the kind of third vote that the site chose (docs/guide/third-vote.md).
 type ThirdVote string
 
 // The kinds.

@@ -1,5 +1,5 @@
 // Package pairing implements deduplication mode exact from cluster version 2 on.
-// docs/reference-events.md has the rules.
+// docs/reference/events.md has the rules.
 //
 // A Ledger lists occurrences. The newest are in a ring in memory, which is saved with each
 // transaction. One that leaves the ring without its second copy moves to the Backlog.

@@ -12,7 +12,7 @@ import (
 
 // The examples of the handbook are units, and the first one runs.
 func TestHandbook(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/jobs.md")
+	page, err := os.ReadFile("../../../docs/guide/jobs.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -57,7 +57,7 @@ func after(t *testing.T, list []futago.Outcome, faults ...futago.Fault) futago.O
 }
 
 // TestTableOfFaults holds the forecast against each row of the table in
-// docs/third-vote.md: whether the service goes on, and the word of the status.
+// docs/guide/third-vote.md: whether the service goes on, and the word of the status.
 func TestTableOfFaults(t *testing.T) {
 	hostA, hostB := fault(futago.PartHost, "a"), fault(futago.PartHost, "b")
 	link, vote := fault(futago.PartLink, ""), fault(futago.PartThirdVote, "")
@@ -109,7 +109,7 @@ func TestTableOfFaults(t *testing.T) {
 			return o
 		},
 	}
-	text, err := os.ReadFile("../../../docs/third-vote.md")
+	text, err := os.ReadFile("../../../docs/guide/third-vote.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -41,7 +41,7 @@ func (p parts) each() (list []parts) {
 }
 
 // world is the cluster, as far as it decides who may go on. It knows the rules of
-// docs/third-vote.md in their effects alone; a test holds it against the rules.
+// docs/guide/third-vote.md in their effects alone; a test holds it against the rules.
 type world struct {
 	// register: the third vote is a register, and not a third member with a log.
 	register bool

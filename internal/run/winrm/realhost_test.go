@@ -18,7 +18,7 @@ import (
 func TestRealWindows(t *testing.T) {
 	path := os.Getenv("FUTAGO_TEST_WINRM")
 	if path == "" {
-		tier.Lacks(t, "a Windows host: set FUTAGO_TEST_WINRM to a file with its node; see docs/tested.md")
+		tier.Lacks(t, "a Windows host: set FUTAGO_TEST_WINRM to a file with its node; see docs/reference/tested.md")
 	}
 	doc, err := os.ReadFile(path)
 	must(t, err)

@@ -26,7 +26,7 @@ import (
 // examples validates a kind's help example, and the manual's blocks that begin with
 // "# futago KIND set".
 func examples[T any](t *testing.T, d *resource.Declaration[T]) []T {
-	pages, _ := filepath.Glob("../../../docs/*.md")
+	pages, _ := filepath.Glob("../../../docs/*/*.md")
 	text := d.Example
 	for _, page := range pages {
 		b, err := os.ReadFile(page)

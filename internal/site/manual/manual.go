@@ -4,7 +4,6 @@ package manual
 import (
 	"bytes"
 	"cmp"
-	"io/fs"
 	"strconv"
 	"strings"
 	"sync"
@@ -15,19 +14,16 @@ import (
 	"github.com/yuin/goldmark/v2/parser"
 	"github.com/yuin/goldmark/v2/renderer/html"
 	"github.com/yuin/goldmark/v2/text"
-
-	"github.com/futago/futago/docs"
 )
 
 // Path is where the console serves the manual.
 const Path = "/docs"
 
-// Contents is the name of the table of contents.
-const Contents = "README"
-
 // Page is one rendered page.
 type Page struct {
 	Name, Title string
+	// File is its source, below docs.
+	File string
 	// HTML has none of the source's own: the renderer leaves that out.
 	HTML     string
 	Sections []Section
@@ -38,35 +34,28 @@ type Page struct {
 // Section is a heading with the text up to the next.
 type Section struct{ Anchor, Heading, Text string }
 
-// pages renders each page when it is first needed.
+// pages renders each file when it is first needed.
 var pages = sync.OnceValue(func() map[string]func() *Page {
 	all := map[string]func() *Page{}
-	files, _ := fs.Glob(docs.Pages(), "*.md") // the pattern is valid
-	for _, file := range files {
-		name := strings.TrimSuffix(file, ".md")
-		all[name] = sync.OnceValue(func() *Page { return render(name, File(file)) })
+	for _, file := range files() {
+		all[file] = sync.OnceValue(func() *Page { return render(file) })
 	}
 	return all
 })
 
 // Open returns a page, or nil. The empty name is the table of contents.
 func Open(name string) *Page {
-	page := pages()[cmp.Or(name, Contents)]
+	page := pages()[FileOf(name)]
 	if page == nil {
 		return nil
 	}
 	return page()
 }
 
-// File returns a page's source or an image, or nil.
-func File(name string) []byte {
-	content, _ := fs.ReadFile(docs.Pages(), name) // nil says that it is missing
-	return content
-}
-
-func render(name string, source []byte) *Page {
+func render(file string) *Page {
+	source := File(file)
 	tree := parser.New(parser.WithExtensions(extension.NewTableParser())).Parse(source)
-	p, anchors := &Page{Name: name, Sections: []Section{{}}}, map[string]int{}
+	p, anchors := &Page{Name: NameOf(file), File: file, Sections: []Section{{}}}, map[string]int{}
 	for block := tree.FirstChild(); block != nil; block = block.NextSibling() {
 		words := plainText(block, source)
 		if block.Kind() != ast.KindHeading {
@@ -143,16 +132,17 @@ func (p *Page) relink(tree ast.Node, source []byte) {
 	walk(tree, func(n ast.Node) {
 		switch n := n.(type) {
 		case *ast.Image:
-			n.Destination = destination(Path + "/" + n.Destination.Value(source))
+			n.Destination = destination(address(Resolve(p.File, n.Destination.Value(source))))
 		case *ast.Link:
 			target := n.Destination.Value(source)
+			file, anchor := Resolve(p.File, target)
 			switch {
 			case strings.Contains(target, "://"):
-			case strings.HasPrefix(target, "../"):
+			case file == "":
 				outside = append(outside, n)
 			default:
 				p.Links = append(p.Links, target)
-				n.Destination = destination(address(p.Name, target))
+				n.Destination = destination(address(file, anchor))
 			}
 		}
 	})
@@ -169,11 +159,9 @@ func destination(url string) text.SingleLineValue {
 	return text.NewSingleLineValueFromString(url, text.IdentityDecoder)
 }
 
-func address(from, target string) string {
-	file, anchor, anchored := strings.Cut(target, "#")
-	path := Path + "/" + cmp.Or(strings.TrimSuffix(file, ".md"), from)
-	if anchored {
-		return path + "#" + anchor
+func address(file, anchor string) string {
+	if anchor == "" {
+		return Path + "/" + NameOf(file)
 	}
-	return path
+	return Path + "/" + NameOf(file) + "#" + anchor
 }

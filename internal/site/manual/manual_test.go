@@ -3,7 +3,6 @@ package manual
 import (
 	"cmp"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -12,26 +11,22 @@ import (
 	"testing"
 )
 
-func names() []string { return slices.Sorted(maps.Keys(pages())) }
-
 // isGuide reports whether a page is read from top to bottom, unlike the reference and the developers' pages.
 func isGuide(name string) bool {
-	others := []string{Contents, "limits", "benchmarks", "tested", "architecture", "testing", "tutorial.ja"}
-	return !strings.HasPrefix(name, "reference-") && !slices.Contains(Generated, name) && !slices.Contains(others, name)
+	return strings.HasPrefix(FileOf(name), "guide/") && name != "tutorial.ja"
 }
 
 // exists reports whether a link from a page has its page and its heading.
 func exists(from, link string) bool {
-	name, anchor, anchored := strings.Cut(strings.TrimPrefix(address(from, link), Path+"/"), "#")
-	page := Open(name)
-	if page == nil {
-		return File(name) != nil
+	file, anchor := Resolve(FileOf(from), link)
+	if File(file) == nil {
+		return false
 	}
-	return !anchored || slices.ContainsFunc(page.Sections, func(s Section) bool { return s.Anchor == anchor })
+	return anchor == "" || slices.ContainsFunc(Open(NameOf(file)).Sections, func(s Section) bool { return s.Anchor == anchor })
 }
 
 func TestLinksHaveTargets(t *testing.T) {
-	for _, name := range names() {
+	for _, name := range Names() {
 		for _, link := range Open(name).Links {
 			if !exists(name, link) {
 				t.Errorf("%s.md links to %s", name, link)
@@ -58,8 +53,8 @@ func TestLinksHaveTargets(t *testing.T) {
 }
 
 func TestContentsListEveryPage(t *testing.T) {
-	for _, name := range names() {
-		if name != Contents && !slices.Contains(Open(Contents).Links, name+".md") {
+	for _, name := range Names() {
+		if name != Contents && !slices.Contains(Open(Contents).Links, FileOf(name)) {
 			t.Errorf("the table of contents lacks %s.md", name)
 		}
 	}
@@ -76,8 +71,8 @@ func TestSearchFindsRecipes(t *testing.T) {
 
 func TestGuidesStartWithAnExample(t *testing.T) {
 	const mostWordsBefore = 300
-	for _, name := range names() {
-		before, _, found := strings.Cut(string(File(name+".md")), "```")
+	for _, name := range Names() {
+		before, _, found := strings.Cut(string(File(FileOf(name))), "```")
 		if isGuide(name) && (!found || len(strings.Fields(before)) > mostWordsBefore) {
 			t.Errorf("%s.md has %d words before its first example", name, len(strings.Fields(before)))
 		}
@@ -94,12 +89,15 @@ func TestSearchPrefersTheGuide(t *testing.T) {
 	}
 }
 
-// The console serves no design notes, so this follows their links in the source tree.
-func TestLinksOfDesignsHaveTargets(t *testing.T) {
+// The console serves no design notes or sources, so this follows the links of every page in the source tree.
+func TestLinksInTheTreeHaveTargets(t *testing.T) {
 	const root = "../../.."
-	links, count := regexp.MustCompile(`\]\(([^):\s]+)\)`), 0
+	links, count := regexp.MustCompile(`\]\(([^):{\s]+)\)`), 0
 	err := filepath.WalkDir(root, func(file string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.Name() != "DESIGN.md" {
+		if err == nil && slices.Contains([]string{"build", "node_modules", "testdata"}, entry.Name()) {
+			return fs.SkipDir
+		}
+		if err != nil || filepath.Ext(file) != ".md" {
 			return err
 		}
 		text, err := os.ReadFile(file)
@@ -121,12 +119,27 @@ func TestLinksOfDesignsHaveTargets(t *testing.T) {
 // hasHeading reports whether a Markdown file has a heading with that anchor.
 func hasHeading(file, anchor string) bool {
 	text, _ := os.ReadFile(file) // a missing file has no headings
-	punctuation := regexp.MustCompile(`[^\w -]`)
+	used := map[string]int{}
 	for line := range strings.Lines(string(text)) {
-		title := strings.TrimSpace(punctuation.ReplaceAllString(strings.ToLower(line), ""))
-		if strings.HasPrefix(line, "#") && strings.ReplaceAll(title, " ", "-") == anchor {
+		if strings.HasPrefix(line, "#") && anchorOf(strings.TrimSpace(strings.TrimLeft(line, "#")), used) == anchor {
 			return true
 		}
 	}
 	return false
+}
+
+// The pages of 0.8.0 keep their names.
+func TestReleasedNamesAreServed(t *testing.T) {
+	for name := range strings.FieldsSeq(`README access agents alertmanager alerts api architecture automation backup benchmarks built-in-alerts calendars certificates
+		channels checks cli command-line configuration console container cron-jobs destinations devices discovery events facts failover
+		fields fileserver groups guests hinemos how-it-works image install jobs limits load-balancer metrics monitors nagios-zabbix
+		networks production prometheus recipes recovery-of-jobs reference-access reference-agents reference-alerts reference-balancer
+		reference-channels reference-cluster reference-console reference-events reference-files reference-groups reference-guests
+		reference-hinemos reference-jobs reference-monitoring reference-prometheus reference-recovery reference-releases
+		reference-sambamon reference-setup reference-storage reference-windows replies reports repository rules runbook single-sign-on
+		sizing templates tested testing third-vote triggers tutorial tutorial.ja upgrade windows`) {
+		if Open(name) == nil {
+			t.Errorf("there is no page %s", name)
+		}
+	}
 }

@@ -2,7 +2,6 @@ package manual
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -14,9 +13,6 @@ const (
 	maxHits    = 30
 	excerptLen = 200 // bytes
 )
-
-// Generated are the reference pages. They rank below the written ones.
-var Generated = []string{"cli", "configuration", "facts", "fields"}
 
 // unsearched are the contents and the developers' pages.
 var unsearched = []string{Contents, "architecture", "testing"}
@@ -35,7 +31,7 @@ func Search(query string) (hits []Hit) {
 	if len(words) == 0 {
 		return nil
 	}
-	for _, name := range slices.Sorted(maps.Keys(pages())) {
+	for _, name := range Names() {
 		p := Open(name)
 		for _, s := range p.Sections {
 			score := p.score(s, words)

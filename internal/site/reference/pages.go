@@ -54,7 +54,7 @@ func writeRows(b *strings.Builder, prefix string, fields []forms.Field, first ma
 // FactsPage returns the manual's page of the facts that this program declares.
 func FactsPage() string {
 	var b strings.Builder
-	b.WriteString("# Fact reference\n\nThe [API](api.md) gives a fact beside each sentence: a code with arguments. Scripts can rely on both, but not on the wording.\n")
+	b.WriteString("# Fact reference\n\nThe [API](../guide/api.md) gives a fact beside each sentence: a code with arguments. Scripts can rely on both, but not on the wording.\n")
 	b.WriteString("`futago explain fact.CODE` prints one.\n\n| Code | Arguments | Sentence |\n|---|---|---|\n")
 	for _, k := range fact.Kinds() {
 		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", k.Code, strings.Join(strings.Fields(k.Params), ", "), cell.Replace(k.English))

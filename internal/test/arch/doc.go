@@ -1,2 +1,2 @@
-// Package arch tests the rules of docs/architecture.md: the layout, the order of imports, and a deterministic apply.
+// Package arch tests the rules of docs/development/architecture.md: the layout, the order of imports, and a deterministic apply.
 package arch

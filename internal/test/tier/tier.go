@@ -1,6 +1,6 @@
 // Package tier lets a test tell integration/test.sh which tier it belongs to, and
 // that it missed a deadline. Under plain go test, every test runs and a missed
-// deadline is an ordinary failure. See docs/testing.md and integration/README.md.
+// deadline is an ordinary failure. See docs/development/testing.md and integration/README.md.
 package tier
 
 import (

@@ -3,7 +3,7 @@
 // follows from that is up to who watches the process: a failover group, as a rule.
 //
 // Options, numbers of messages and their meaning are an interface that scripts depend on;
-// see docs/fileserver.md.
+// see docs/guide/fileserver.md.
 //
 // A running monitor holds a lock on a file of its ID's name. The kernel knows who holds
 // it, and releases it when that process ends, in whatever way: so there is one monitor

@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 )
 
-// The numbers of the messages. Scripts and people know them; see docs/fileserver.md.
+// The numbers of the messages. Scripts and people know them; see docs/guide/fileserver.md.
 const (
 	msgDetail       = 0 // how an NFS check failed
 	msgStarted      = 1
