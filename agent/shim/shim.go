@@ -20,6 +20,7 @@ import (
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/agent/task"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/host/memlimit"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/internal/run/runoutput"
@@ -40,6 +41,8 @@ const (
 	fileTime = 10 * time.Second
 	// roomPause is how long to wait before the result is written again to a disk that was full.
 	roomPause = time.Second
+	// briefRun is how long a command runs before its shim limits its own memory, which costs a collection.
+	briefRun = 200 * time.Millisecond
 )
 
 // holder holds the command of one run.
@@ -102,6 +105,7 @@ func Hold(dir string, notice io.WriteCloser, managers func() (task.Managers, err
 
 // hold runs the command and returns its result.
 func (h *holder) hold(asked <-chan struct{}) futago.RunResult {
+	defer time.AfterFunc(briefRun, func() { memlimit.Set(memlimit.Shim) }).Stop()
 	line, err := h.prepare()
 	select {
 	case <-asked: // it may have taken long: the directory of users is often on another host

@@ -25,6 +25,7 @@ type cli struct {
 }
 
 func main() {
+	agentcmd.AsShim()
 	program.Main(func(ctx context.Context, args []string, out, errw io.Writer) int {
 		var c cli
 		vars := kong.Vars{"version": version.String(), "agent_config": agentcmd.DefaultConfig()}

@@ -23,6 +23,7 @@ import (
 )
 
 func main() {
+	agentcmd.AsShim()
 	groupcmd.AsMonitor()
 	program.Main(run)
 }

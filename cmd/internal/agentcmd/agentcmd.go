@@ -10,7 +10,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
@@ -21,8 +20,6 @@ import (
 	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/service"
-	"github.com/futago/futago/agent/shim"
-	"github.com/futago/futago/agent/task"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/futago"
@@ -48,7 +45,6 @@ type Agent struct {
 	Status    statusCmd    `cmd:"" help:"Show the nodes and runs of the agent on this host."`
 	Check     checkCmd     `cmd:"" help:"Check this agent's enrolment and its connection to each manager."`
 	Uninstall uninstallCmd `cmd:"" help:"Remove the agent from this host: its service, data, configuration and program."`
-	Exec      execCmd      `cmd:"" hidden:"" help:"Supervise one command; started by the agent."`
 	Replace   replaceCmd   `cmd:"" hidden:"" help:"Replace the agent's program; started by an upgrade."`
 }
 
@@ -209,36 +205,6 @@ func (c *runCmd) Run(e *Env) error {
 		releaseStartupPages()
 		return agent.Run(ctx, agent.Options{Config: cfg, Shim: shimFor(c.Config), Logger: e.Logger(service.Log())})
 	})
-}
-
-// shimFor returns how the agent starts the process for a run.
-func shimFor(config string) func(dir string) *exec.Cmd {
-	return func(dir string) *exec.Cmd { return self("agent", "exec", "--config", config, dir) }
-}
-
-type execCmd struct {
-	configFlag
-	Dir string `arg:"" help:"Directory of the run."`
-}
-
-// longRun is the time after which a shim's memory matters more than the work of releasing it.
-const longRun = time.Second
-
-// Run holds one command, or does a task. The agent reads why that was not possible.
-func (c *execCmd) Run(*Env) error {
-	memlimit.Set(memlimit.Shim)
-	time.AfterFunc(longRun, releaseStartupPages)
-	err := shim.Hold(c.Dir, os.Stdout, func() (task.Managers, error) {
-		cfg, err := config.LoadAgent(c.Config)
-		if err != nil {
-			return nil, err
-		}
-		return agent.Uplink(cfg)
-	})
-	if err != nil {
-		fmt.Fprintln(os.Stdout, err)
-	}
-	return err
 }
 
 type checkCmd struct {
