@@ -29,6 +29,8 @@ type Probe struct {
 	// Access has its secrets in plain text. The default community is "public".
 	Access    futago.SNMPAccess
 	Get, Walk []string
+	// Table is optional.
+	Table *Table
 }
 
 // Variable is a value that an agent returned.
@@ -57,11 +59,10 @@ func (p Probe) Read(ctx context.Context, decode func(oid string, b []byte) (stri
 		for i := 0; err == nil && i < len(p.Get); i++ {
 			r[p.Get[i]], err = c.get(p.Get[i])
 		}
-		for i := 0; err == nil && i < len(p.Walk); i++ {
-			r[p.Walk[i]], err = c.walk("." + strings.TrimPrefix(p.Walk[i], ".") + ".")
-			c.tableRows = len(r[p.Walk[0]])
+		if err != nil || len(p.Walk) == 0 {
+			return err
 		}
-		return err
+		return c.walkAll(p.Walk, cmp.Or(p.Table, &Table{Columns: 1}), r)
 	})
 	if err != nil {
 		return nil, err
@@ -190,6 +191,27 @@ func (c *session) bulkSize() uint32 {
 		return 1
 	}
 	return largeBulk
+}
+
+// walkAll reads the columns of a table, and those that follow it.
+func (c *session) walkAll(columns []string, t *Table, into Reading) error {
+	c.tableRows = t.rows
+	first, err := c.walk(prefixOf(columns[0]))
+	if err != nil {
+		return err
+	}
+	into[columns[0]] = first
+	c.tableRows, t.rows = len(first), len(first)
+	together := Reading{}
+	c.readTogether(t, columns[1:t.Columns], first, together)
+	for i := 1; err == nil && i < len(columns); i++ {
+		rows, isRead := together[columns[i]]
+		if !isRead {
+			rows, err = c.walk(prefixOf(columns[i]))
+		}
+		into[columns[i]] = rows
+	}
+	return err
 }
 
 // walk differs from the library's in that an error status is not the end of the table:

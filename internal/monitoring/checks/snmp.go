@@ -82,6 +82,9 @@ func newSNMP(c *monitoring.SNMP, n *futago.Node, keys resource.Keys) monitoring.
 		return monitoring.Constant(err)
 	}
 	p := snmp.Probe{Access: access, Get: strings.Fields(sysUpTime + " " + c.Get), Walk: append(strings.Fields(c.Walk+" "+c.Labels), snmpTables[c.Table]...)}
+	if c.Table == "interfaces" && c.Labels == "" {
+		p.Table = &snmp.Table{Columns: len(p.Walk)}
+	}
 	s := &snmpCheck{SNMP: c, pattern: cmp.Or(c.Expect, c.Process, c.Important).Regexp()}
 	decode := snmpText(c.Labels, charset.OfNode(n.Variables))
 	return at(monitoring.Endpoint{}, n, 0, func(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {

@@ -28,6 +28,9 @@ type fakeDevice struct {
 	replyFrom string
 	// sent counts the variables in its replies.
 	sent atomic.Int64
+	// columns says what it does with a bulk request for several. The default is to answer for the first.
+	columns  func(answers [][]gosnmp.SnmpPDU) []gosnmp.SnmpPDU
+	requests atomic.Int64
 }
 
 func compareOIDs(a, b string) int {
@@ -67,8 +70,23 @@ func (d *fakeDevice) ports(n int) *fakeDevice {
 	return d
 }
 
-func (d *fakeDevice) answer(request *gosnmp.SnmpPacket) (list []gosnmp.SnmpPDU) {
-	asked := request.Variables[0].Name
+func (d *fakeDevice) answer(request *gosnmp.SnmpPacket) []gosnmp.SnmpPDU {
+	d.requests.Add(1)
+	var answers [][]gosnmp.SnmpPDU
+	for _, v := range request.Variables {
+		answers = append(answers, d.answerOne(request, v.Name))
+	}
+	if len(answers) == 1 || d.columns == nil {
+		return answers[0]
+	}
+	for i, list := range answers {
+		end := gosnmp.SnmpPDU{Name: list[len(list)-1].Name, Type: gosnmp.EndOfMibView}
+		answers[i] = slices.Concat(list, slices.Repeat([]gosnmp.SnmpPDU{end}, int(request.MaxRepetitions)-len(list)))
+	}
+	return d.columns(answers)
+}
+
+func (d *fakeDevice) answerOne(request *gosnmp.SnmpPacket, asked string) []gosnmp.SnmpPDU {
 	at, found := slices.BinarySearchFunc(d.variables, asked, func(v gosnmp.SnmpPDU, oid string) int { return compareOIDs(v.Name, oid) })
 	switch {
 	case request.PDUType == gosnmp.GetRequest && found:
