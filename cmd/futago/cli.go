@@ -35,7 +35,7 @@ type grammar struct {
 	Setup      setupcmd.SetupCmd      `cmd:"" help:"Set up this host as a manager or witness and start it, interactively or unattended."`
 	Init       setupcmd.InitCmd       `cmd:"" help:"Create the first manager of a new cluster."`
 	Join       setupcmd.JoinCmd       `cmd:"" help:"Join this host to a cluster, with a token from a manager."`
-	Controller setupcmd.ControllerCmd `cmd:"" help:"Run this host: trap receivers, floating addresses, and the manager process."`
+	Controller setupcmd.ControllerCmd `cmd:"" hidden:"" help:"Run this host: trap receivers, floating addresses, and the manager process."`
 	Container  setupcmd.ContainerCmd  `cmd:"" help:"The entry point of the container image."`
 	Manager    setupcmd.ManagerCmd    `cmd:"" hidden:"" help:"The manager process; started by the controller."`
 	Witness    setupcmd.WitnessCmd    `cmd:"" help:"Run or manage a witness: the third vote of many clusters."`
@@ -80,7 +80,7 @@ type grammar struct {
 	Session  sessionNoun          `cmd:"" help:"List, show and operate job sessions."`
 	Triggers triggerNoun          `cmd:"" hidden:"" lists:""`
 	Trigger  triggerNoun          `cmd:"" help:"Start jobs on a schedule, an event or a file."`
-	Group    groupcmd.GroupsCmd   `cmd:"" aliases:"groups" help:"Failover groups: addresses, mounts, services and scripts that run on one manager's host at a time."`
+	Group    groupcmd.GroupsCmd   `cmd:"" aliases:"groups" help:"Failover groups: addresses, mounts, services and scripts that run on one of two hosts: the managers' or a pair's."`
 	LB       groupcmd.LBCmd       `cmd:"" name:"lb" help:"Show, drain, diagnose and import load-balanced services."`
 	Settings eventcmd.SettingsCmd `cmd:"" help:"Show and change the settings of trap intake."`
 	User     accesscmd.UserCmd    `cmd:"" aliases:"users" help:"Manage users."`
@@ -97,7 +97,7 @@ type grammar struct {
 
 	Drill       clustercmd.DrillCmd       `cmd:"" help:"Practise a failover on the running cluster, and measure it."`
 	Recover     recoverycmd.RecoverCmd    `cmd:"" help:"Diagnose and repair this host."`
-	Maintenance clustercmd.MaintenanceCmd `cmd:"" help:"Suppress alarms during maintenance of one manager's host."`
+	Maintenance clustercmd.MaintenanceCmd `cmd:"" help:"Suppress alarms during maintenance of one host: a manager's or a pair's."`
 	Backup      recoverycmd.BackupCmd     `cmd:"" help:"Back up the history and the settings, or verify a backup."`
 	Restore     recoverycmd.RestoreCmd    `cmd:"" help:"Create the first manager of a cluster from a backup."`
 	Seize       recoverycmd.SeizeCmd      `cmd:"" help:"Force a stopped manager to continue alone when the third vote cannot allow it."`

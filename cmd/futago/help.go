@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -19,7 +20,7 @@ import (
 
 // helpGroups arranges the top-level commands by task.
 var helpGroups = [][2]string{
-	{"Set up", "demo setup init join controller container witness agent"},
+	{"Set up", "demo setup init join container witness agent"},
 	{"Configure", "node scope repository settings edit export apply import"},
 	{"Monitor", "monitor template event rule probe guest"},
 	{"Metrics", "query series report dashboard display destination"},
@@ -137,6 +138,17 @@ func (c *helpCmd) Run(e *cli.Env, k *kong.Kong) error {
 		return err
 	}
 	return traced.PrintUsage(false)
+}
+
+// guideOf names the guide that has a top-level command's name, in the singular or the plural. It is "" if there is none.
+func guideOf(command string) string {
+	for _, name := range []string{command, command + "s"} {
+		file := manual.FileOf(name)
+		if path.Dir(file) == "guide" {
+			return "\nGuide: futago help --manual " + manual.NameOf(file) + "\n"
+		}
+	}
+	return ""
 }
 
 func unknownTopic(k *kong.Kong, topic string) error {

@@ -31,7 +31,7 @@ func main() {
 // run executes one command line and returns the exit code.
 func run(ctx context.Context, args []string, out, errw io.Writer) int {
 	var c grammar
-	l := program.Line{Args: args, Out: out, Err: errw, Grammar: &c, Overview: overview, Vars: vars(), ReadGrammar: []string{"help", "completion"}}
+	l := program.Line{Args: args, Out: out, Err: errw, Grammar: &c, Overview: overview, Footer: guideOf, Vars: vars(), ReadGrammar: []string{"help", "completion"}}
 	return program.Run(ctx, l, func(k *kong.Context) error {
 		c.Settle()
 		e := &cli.Env{Ctx: ctx, Out: out, Err: errw, Global: &c.Globals, Command: program.Path(k.Selected())}

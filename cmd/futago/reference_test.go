@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -74,6 +76,7 @@ func cliReference(t *testing.T) string {
 	}
 	b.WriteString("\n## Global flags\n")
 	writeOptions(&b, k.Model.Node)
+	writeCommonVerbs(&b, k.Model.Node)
 	for _, commands := range groups {
 		for _, n := range commands {
 			fmt.Fprintf(&b, "\n## futago %s\n", n.Name)
@@ -90,11 +93,38 @@ func writeCommand(b *strings.Builder, n *kong.Node) {
 	}
 	fmt.Fprintf(b, "\n**`%s`**: %s\n", usage, markdown.Replace(n.Help))
 	writeOptions(b, n)
+	var common []string
 	for _, child := range n.Children {
-		if !child.Hidden {
+		if isCommonVerb(child) {
+			common = append(common, "`"+child.Name+"`")
+		}
+	}
+	if len(common) > 0 {
+		fmt.Fprintf(b, "\n[Common verbs](#common-verbs): %s\n", strings.Join(common, ", "))
+	}
+	for _, child := range n.Children {
+		if !child.Hidden && !isCommonVerb(child) {
 			writeCommand(b, child)
 		}
 	}
+}
+
+// isCommonVerb reports whether a command is the same for every kind that has it.
+func isCommonVerb(n *kong.Node) bool {
+	return n.Parent.Parent != nil && regexp.MustCompile(`^Kind(List|Show|Set|Edit|Remove)Cmd\[`).MatchString(n.Target.Type().Name())
+}
+
+// writeCommonVerbs describes them by those of routes.
+func writeCommonVerbs(b *strings.Builder, root *kong.Node) {
+	var verbs strings.Builder
+	route := root.Children[slices.IndexFunc(root.Children, func(n *kong.Node) bool { return n.Name == "route" })]
+	for _, verb := range route.Children {
+		if isCommonVerb(verb) {
+			writeCommand(&verbs, verb)
+		}
+	}
+	b.WriteString("\n## Common verbs\n\nMost kinds of object have these.\n")
+	b.WriteString(strings.NewReplacer("futago route", "futago NOUN", "route", "object").Replace(verbs.String()))
 }
 
 func writeOptions(b *strings.Builder, n *kong.Node) {

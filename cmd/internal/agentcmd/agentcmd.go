@@ -41,7 +41,7 @@ type Env struct {
 type Agent struct {
 	Enrol     enrolCmd     `cmd:"" help:"Enrol this host as an agent, with a token from a manager."`
 	Install   installCmd   `cmd:"" help:"Run the agent as a service, now and whenever the host starts."`
-	Run       runCmd       `cmd:"" help:"Run the agent; the service does this."`
+	Run       runCmd       `cmd:"" hidden:"" help:"Run the agent; the service does this."`
 	Status    statusCmd    `cmd:"" help:"Show the nodes and runs of the agent on this host."`
 	Check     checkCmd     `cmd:"" help:"Check this agent's enrolment and its connection to each manager."`
 	Uninstall uninstallCmd `cmd:"" help:"Remove the agent from this host: its service, data, configuration and program."`

@@ -9,6 +9,22 @@ import (
 
 // help prints the help of the command that was typed, without aliases.
 func (l Line) help(options kong.HelpOptions, k *kong.Context) error {
+	if err := l.usage(options, k); err != nil || l.Footer == nil {
+		return err
+	}
+	command := k.Selected()
+	if command != nil && command.Parent.DefaultCmd == command && !slices.Contains(l.Args, command.Name) {
+		command = command.Parent
+	}
+	if command == nil || command.Parent != k.Model.Node {
+		return nil
+	}
+	_, err := io.WriteString(l.Out, l.Footer(command.Name))
+	return err
+}
+
+// usage prints the help of the selected command.
+func (l Line) usage(options kong.HelpOptions, k *kong.Context) error {
 	// A noun's help lists all its subcommands, even if it has a default one. That of a plural is its list's.
 	if n := k.Selected(); n != nil && n.Parent.DefaultCmd == n && !n.Parent.Tag.Has(listsTag) && !slices.Contains(l.Args, n.Name) {
 		shown := *k

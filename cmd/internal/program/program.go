@@ -90,6 +90,8 @@ type Line struct {
 	Vars        kong.Vars // in the help
 	// Overview replaces the top-level help unless it is nil.
 	Overview func(root *kong.Node) string
+	// Footer, if set, returns what follows the help of a top-level command.
+	Footer func(command string) string
 	// ReadGrammar lists the commands that look at other commands, such as help.
 	ReadGrammar []string
 }

@@ -41,10 +41,10 @@ type GroupsCmd struct {
 	Hold     groupsHoldCmd     `cmd:"" help:"Leave a group exactly as it is, even without managers, until it is released."`
 	Release  groupsReleaseCmd  `cmd:"" help:"End the hold of a group."`
 	Template groupsTemplateCmd `cmd:"" help:"Print a sample definition of a file server on two hosts."`
-	Clients  groupsClientsCmd  `cmd:"" help:"As a group resource: make clients reconnect after their server's address moves."`
+	Clients  groupsClientsCmd  `cmd:"" hidden:"" help:"As a group resource: make clients reconnect after their server's address moves."`
 
 	AcceptLoss groupsAcceptLossCmd `cmd:"" help:"Continue with an outdated copy of a group's mirror, if the current one is lost for good."`
-	FencePeer  groupsFencePeerCmd  `cmd:"" help:"As DRBD's fence-peer handler: wait until the other copy is marked outdated."`
+	FencePeer  groupsFencePeerCmd  `cmd:"" hidden:"" help:"As DRBD's fence-peer handler: wait until the other copy is marked outdated."`
 	groupsOnHost
 }
 

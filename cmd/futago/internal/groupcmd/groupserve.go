@@ -36,7 +36,7 @@ type groupsOnHost struct {
 	Enable  groupsEnableCmd  `cmd:"" help:"Let this enrolled host run the failover groups of its pair."`
 	Disable groupsDisableCmd `cmd:"" help:"Stop this node's groups, and accept none any more."`
 	Host    groupsHostCmd    `cmd:"" help:"Show what runs on this host, even if no manager answers."`
-	Serve   GroupsServeCmd   `cmd:"" help:"Run the failover groups that the leader assigns to this host."`
+	Serve   GroupsServeCmd   `cmd:"" hidden:"" help:"Run the failover groups that the leader assigns to this host."`
 	Guard   groupsGuardCmd   `cmd:"" hidden:"" help:"Stop the groups if their main process fails to."`
 }
 

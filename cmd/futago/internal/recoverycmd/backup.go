@@ -98,7 +98,7 @@ type BackupCmd struct {
 
 // Help shows examples.
 func (*BackupCmd) Help() string {
-	return "The cluster keeps running. The file appears only when it is complete. See futago help --manual backup.\n\n" + cli.Examples(
+	return "The cluster keeps running. The file appears only when it is complete.\n\n" + cli.Examples(
 		"futago backup /mnt/backup/plant1.tar.gz --passphrase-file /root/futago.pass",
 		"futago backup /mnt/backup/plant1.tar.gz --verify",
 		"futago backup - --passphrase-file /root/futago.pass | ssh elsewhere 'cat > plant1.tar.gz'",

@@ -34,10 +34,10 @@ const (
 )
 
 type ContainerCmd struct {
-	Manager containerManagerCmd `cmd:"" default:"withargs" help:"Run a single host, and create it at the first start."`
+	Manager containerManagerCmd `cmd:"" default:"withargs" hidden:"" help:"Run a single host, and create it at the first start."`
 	Witness containerWitnessCmd `cmd:"" help:"Run a witness."`
 	Restore containerRestoreCmd `cmd:"" help:"Restore a backup into an empty volume."`
-	Health  containerHealthCmd  `cmd:"" help:"Exit with 0 if this container's manager leads, or its witness listens."`
+	Health  containerHealthCmd  `cmd:"" hidden:"" help:"Exit with 0 if this container's manager leads, or its witness listens."`
 }
 
 // prepareContainer sends the log to standard output, and creates the directories in the volume to which some paths link.

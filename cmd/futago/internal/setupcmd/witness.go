@@ -17,7 +17,7 @@ import (
 )
 
 type WitnessCmd struct {
-	Run    witnessRunCmd             `cmd:"" default:"withargs" help:"Serve the registers of any number of clusters."`
+	Run    witnessRunCmd             `cmd:"" default:"withargs" hidden:"" help:"Serve the registers of any number of clusters."`
 	Invite witnessInviteCmd          `cmd:"" help:"Print an invitation for futago init."`
 	Move   hostconfig.WitnessMoveCmd `cmd:"" help:"Move a cluster's third vote to another witness, a share or fencing."`
 }
