@@ -273,11 +273,11 @@ func TestRemovedNodeThatARuleBringsBack(t *testing.T) {
 		o := newOwners(t)
 		o.AddNodes("old1")
 		o.store(kinds.Registration, `{"revision":0,"rules":[{"subnet":%q}]}`, subnet)
-		editor := o.Editor()
-		editor.Agents = func(context.Context) ([]futago.AgentStatus, error) {
+		agents := func(context.Context) ([]futago.AgentStatus, error) {
 			return decode[[]futago.AgentStatus](t, `[{"id":"a1","connected":true,"host_names":["old1"],"addresses":["192.0.2.7"],"platform":"linux","serves":["old1"]}]`), nil
 		}
 		warnings, err := o.request(func(editor catalog.Editor) error {
+			editor.Agents = agents
 			_, err := editor.ChangeRepository(o.Context(), func(e *node.Edit) error { return e.Remove("old1") })
 			return err
 		})

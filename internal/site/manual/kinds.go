@@ -8,7 +8,7 @@ var kindPages = map[string]string{
 	"monitors": "monitors", "templates": "templates", "rules": "rules", "destinations": "destinations",
 	"routes": "alerts", "silences": "alerts", "dependencies": "alerts", "channels": "channels",
 	"triggers": "triggers", "calendars": "calendars", "groups": "groups", "pairs": "groups", "guests": "guests", "fence-devices": "third-vote",
-	"displays": "console", "users": "access", "roles": "access", "directories": "single-sign-on", "certificates": "certificates",
+	"displays": "console", "users": "access", "roles": "access", "directories": "single-sign-on", "certificates": "access",
 	"backup-schedules": "backup", "retention-policies": "backup", "endpoints": "networks",
 }
 

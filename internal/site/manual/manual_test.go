@@ -60,10 +60,12 @@ func TestContentsListEveryPage(t *testing.T) {
 	}
 }
 
-func TestSearchFindsRecipes(t *testing.T) {
-	for _, words := range []string{"website", "forgot password", "reset password", "telegram", "docker"} {
+func TestSearchFindsTasks(t *testing.T) {
+	for words, page := range map[string]string{
+		"website": "Templates", "forgot password": "Recipes", "reset password": "Recipes", "telegram": "Channels", "docker": "Checks", "snmpv3": "Syslog and traps",
+	} {
 		hits := Search(words)
-		if len(hits) == 0 || hits[0].Page != "Recipes" {
+		if len(hits) == 0 || hits[0].Page != page {
 			t.Errorf("%s finds %+v", words, hits[:min(1, len(hits))])
 		}
 	}

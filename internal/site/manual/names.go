@@ -19,10 +19,10 @@ const Contents = "README"
 var Generated = []string{"cli", "configuration", "facts", "fields"}
 
 // wholeProduct are the written reference pages that belong to no one subject.
-var wholeProduct = []string{"benchmarks", "built-in-alerts", "limits", "tested", "replies"}
+var wholeProduct = []string{"benchmarks", "built-in-alerts", "limits", "tested"}
 
 // merged has the page that each former page is now a part of.
-var merged = map[string]string{}
+var merged = map[string]string{"alertmanager": "prometheus", "certificates": "access", "replies": "reference-channels", "reports": "metrics"}
 
 // NameOf returns the name under which a file of the manual is served: that of the file, and
 // reference-jobs for a subject's reference, which would otherwise share the name of its guide.

@@ -70,6 +70,8 @@ var remainingNotes = map[string]map[string]string{
 		"cmd/futago/internal/recoverycmd/settings.go":       "the settings of a backup that a restore leaves out",
 		"cmd/futago/internal/sitecmd/importalertmanager.go": "what an import approximates",
 		"httpapi/console/define.go":                         "the settings of a job",
+		"internal/alert/server/alertservice/channels.go":    "what failed on the way to a test's success",
+		"internal/resource/request.go":                      "the notes of a request",
 		"internal/alert/notify/smtp.go":                     "the recipients of a test",
 		"internal/failover/lb/convert/convert.go":           "what an import approximates",
 		"internal/failover/server/balancer/status.go":       "the state of a virtual service",
