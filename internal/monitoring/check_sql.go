@@ -106,6 +106,7 @@ var shippedQueries = map[string]shippedQuery{
 	"postgresql-databases":    {metric: "wraparound_percent", measure: "transaction-ids"},
 	"postgresql-archiving":    {failed: "postgresql-archiving"},
 	"postgresql-slots":        {metric: "retained_bytes", measure: "slot", failed: "postgresql-slot-lost"},
+	"postgresql-limits":       {metric: "used_percent", measure: "connections", exceeded: "postgresql-connections"},
 	"mariadb-connections":     {metric: "used_percent", measure: "connections"},
 	"mariadb-transactions":    {metric: "oldest_seconds", measure: "oldest-transaction", dump: "mariadb-dump", wait: "mariadb-wait"},
 	"mariadb-databases":       {noData: "mariadb-hidden"},

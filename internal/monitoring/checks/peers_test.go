@@ -129,8 +129,8 @@ func TestPostgreSQL(t *testing.T) {
 	checkDatabase(t, fmt.Sprint("driver: postgres, user: postgres, port: ", p.Port), "$1", "pg_sleep")
 	p.Run(`psql -c "CREATE USER mon PASSWORD 'p@ss/ w' IN ROLE pg_monitor; CREATE USER plain PASSWORD 'p@ss/ w'"`)
 	checkTemplate(t, "postgresql", "mon", p.Port, `^ok connections=1 used_percent=1$`, `^ok oldest_seconds=0 dump_seconds=0 wait_seconds=0$`, `^ok lag_seconds=0 standby=0$`,
-		`(?m)^postgres ok wraparound_percent=0 size_bytes=\d{7}`, `^ok failures=0$`, `^ok .*no items`)
-	checkTemplate(t, "postgresql", "plain", p.Port, `^ok`, `^unknown`, `^ok`, `ok`, `^ok`, `^ok`)
+		`(?m)^postgres ok wraparound_percent=0 size_bytes=\d{7}`, `^ok failures=0$`, `^ok .*no items`, `^ok .*no items`)
+	checkTemplate(t, "postgresql", "plain", p.Port, `^ok`, `^unknown`, `^ok`, `ok`, `^ok`, `^ok`, `^ok`)
 }
 
 func TestPostgreSQL_PrefersTLS(t *testing.T) {

@@ -73,14 +73,20 @@ func TestValkey(t *testing.T) {
 	check(`(?m)^save critical .*has failed$`, "password: secret")
 }
 
-func TestMySQL(t *testing.T) {
-	p := monitoringtest.NewPeer(t)
-	t.Parallel()
+// serveMySQL starts an empty server, and returns the command of its client.
+func serveMySQL(t *testing.T, p *monitoringtest.Peer) (client string) {
+	t.Helper()
 	fromConda(t, p)
 	const server = "env bin/mysqld --no-defaults --datadir=$PWD/data --innodb-redo-log-capacity=8M --innodb-flush-method=nosync"
 	p.Run(server + " --initialize-insecure")
 	p.Serve("ready for connections", server+" --socket=$PWD/socket --pid-file=$PWD/pid --bind-address=127.0.0.1 --port=$PORT --mysqlx=off")
-	const client = "bin/mysql --no-defaults -S socket -u root "
+	return "bin/mysql --no-defaults -S socket -u root "
+}
+
+func TestMySQL(t *testing.T) {
+	p := monitoringtest.NewPeer(t)
+	t.Parallel()
+	client := serveMySQL(t, p)
 	p.Run(client + pasteGrant("mysql", "localhost"))
 	expect(t, `^ok value=1`, `via: _agent, sql: {driver: mysql, socket: %s/socket, user: mon, password: "p@ss/ w"}`, p.Dir)
 	checkTemplate(t, "mysql", "mon", p.Port, `^ok connections=\d used_percent=`, `^ok oldest_seconds=0 dump_seconds=0 wait_seconds=0$`, `(?m)^mysql ok size_bytes=\d+$`)

@@ -38,6 +38,12 @@ func TestPostgreSQL_Waits(t *testing.T) {
 	await("transactions", `wait_seconds=([3-9]|\d\d) session \d+ waits for session \d+ of postgres \(psql, idle in transaction\)`)
 	p.Run(`psql -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'psql' AND pid <> pg_backend_pid()"`)
 
+	p.Run(`psql -c "CREATE DATABASE shop CONNECTION LIMIT 2" -c "CREATE DATABASE closed CONNECTION LIMIT 0"`)
+	openSession(p, "psql -d shop", "", "")
+	await("limits", `^shop ok used_percent=50 \n`)
+	openSession(p, "psql -d shop", "", "")
+	await("limits", `^shop warning used_percent=100`)
+
 	p.Run(`psql -c "ALTER USER mon CONNECTION LIMIT 0"`)
 	await("connections", `^ warning .*refuses the account mon: too many connections for role`)
 	p.Run(`psql -c "ALTER USER mon CONNECTION LIMIT -1" -c "ALTER SYSTEM SET synchronous_standby_names = 'gone'" -c 'SELECT pg_reload_conf()'`)
@@ -85,4 +91,32 @@ func TestMariaDB_Waits(t *testing.T) {
 	await("connections", `^ warning .*refuses the account mon: .*SET PASSWORD`)
 	p.Run(client + `-e "ALTER USER mon@'127.0.0.1' WITH MAX_USER_CONNECTIONS -1"`)
 	await("connections", `^ warning .*refuses the account mon: .*max_user_connections`)
+}
+
+func TestMySQL_Waits(t *testing.T) {
+	p := monitoringtest.NewPeer(t)
+	t.Parallel()
+	client := serveMySQL(t, p)
+	p.Run(client + pasteGrant("mysql", "localhost"))
+	p.Run(client + `-e "CREATE DATABASE test; USE test; CREATE TABLE orders (n int PRIMARY KEY); CREATE TABLE other (n int PRIMARY KEY); INSERT INTO orders VALUES (1)"`)
+	ctx := new(signin.Gate).With(t.Context(), signin.Routine)
+	check := shippedCheck(t, "mysql", "mysql-transactions", p.Port, "mon", "")
+	await := func(want string) {
+		t.Helper()
+		monitoringtest.Await(t, want, func() string {
+			time.Sleep(200 * time.Millisecond) // InnoDB renews its tables only after a tenth of a second without a reader
+			return check(ctx)
+		})
+	}
+	session := func(first, second string) { openSession(p, client+"-n --force test", first, second) }
+
+	session("BEGIN; INSERT INTO other VALUES (1); SELECT get_lock(user(), 0);", "")
+	session("", "SELECT get_lock(user(), 600);")
+	await(`^ ok oldest_seconds=[5-9] dump_seconds=0 wait_seconds=0 \n`)
+
+	// The idle session above blocks nobody, so a new wait does not count from its last step.
+	session("BEGIN; UPDATE orders SET n = 2;", "")
+	session("SET innodb_lock_wait_timeout = 1;", strings.Repeat("UPDATE orders SET n = 3;\n", 60))
+	await(`wait_seconds=[1-4] session \d+ waits for a row lock of session \d+ or \d+`)
+	await(`wait_seconds=([5-9]|\d\d) session \d+ waits for a row lock of session`)
 }

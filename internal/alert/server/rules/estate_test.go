@@ -36,6 +36,7 @@ type estateState struct {
 	down                     map[string]bool // by node, or by node and port
 	nginxDown                bool
 	backendDown              bool
+	httpClosed               bool
 	presence                 monitoring.Presence
 	uplinkSpeed, errors, use float64
 	load, minutes, celsius   float64
@@ -120,8 +121,9 @@ func (w *estate) answer(_ context.Context, c *monitoring.Check, n *futago.Node) 
 	defer w.lock.Unlock()
 	x := &w.state
 	pageIsDown := c.HTTP != nil && (x.nginxDown || x.down["web1"]) && !strings.Contains(c.HTTP.URL, "other")
+	portIsClosed := c.HTTP != nil && x.httpClosed && n.ID == "web1"
 	switch {
-	case x.down[string(n.ID)] || pageIsDown:
+	case x.down[string(n.ID)] || pageIsDown || portIsClosed:
 		return monitoring.Result{{Outcome: monitoring.Failed, Message: "no answer"}}
 	case c.HTTP != nil && x.backendDown:
 		return monitoring.Result{monitoring.Item{Outcome: monitoring.Failed, Message: "bad gateway"}.With("status", 502)}
@@ -257,6 +259,34 @@ func TestSimWebServerAndItsSiteAreOneMessage(t *testing.T) {
 		w.set(func(x *estateState) { x.nginxDown = true })
 		w.power("web1", true)
 		w.expect(alert.OK, alert.Critical) // the site outlasts its cause
+	})
+}
+
+func TestSimWebServerIsOneMessageOnBothItsPorts(t *testing.T) {
+	runEstate(t, func(w *estate) {
+		serveAt := func(url string) {
+			shop := futago.Node{ID: "shop", Platform: futago.PlatformOther, Variables: map[string]string{"url": url}}
+			w.Edit(func(e *node.Edit) error { return e.PutNode(shop) })
+			w.expect()
+		}
+		stop := func(stopped bool) { w.set(func(x *estateState) { x.nginxDown = stopped }) }
+		serveAt("https://192.0.2.3/")
+		stop(true)
+		w.expect(alert.Critical)
+		stop(false)
+		w.expect(alert.OK)
+
+		// The site has answered without port 80, so that alert does not stand for its failure.
+		w.set(func(x *estateState) { x.httpClosed = true })
+		w.expect(alert.Critical)
+		stop(true)
+		w.expect(alert.Critical)
+		w.set(func(x *estateState) { x.nginxDown, x.httpClosed = false, false })
+		w.expect(alert.OK, alert.OK)
+
+		serveAt("https://192.0.2.3:8443/")
+		stop(true)
+		w.expect(alert.Critical, alert.Critical)
 	})
 }
 

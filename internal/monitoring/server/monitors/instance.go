@@ -63,7 +63,7 @@ type instance struct {
 	stopped   bool
 	// explainers are those of the latest result's items, by key.
 	explainers map[string][]alert.Explainer
-	// outlived are the problems of its page's host during which the page last answered. They do not explain its failure.
+	// outlived are the problems of its page's host and server during which the page last answered. They do not explain its failure.
 	outlived   []alert.Subject
 	eventPolls eventPolls
 	// testsBattery says that its latest result has shown a UPS that does so.

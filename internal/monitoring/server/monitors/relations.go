@@ -14,7 +14,7 @@ import (
 // A site at a node's address depends on that node, and so does the port that leads to it. Each names the checks of
 // that node as its explainers, and the alert engine decides which channel gets which alert.
 
-// server is the node and port of a web check. The port is the URL's scheme if it names none.
+// server is the node and port of a web check. The port is empty for 80 and 443, because one program usually serves both.
 type server struct {
 	node futago.FacilityID
 	port string
@@ -26,20 +26,30 @@ type relations struct {
 	hostChecks map[futago.FacilityID][]*instance
 	monitored  map[futago.FacilityID]bool
 	servers    map[*instance]server
-	// webChecks are the checks of each server.
-	webChecks map[server][]*instance
+	// ownChecks are the checks of each server on its own node, and siteChecks those on other nodes.
+	ownChecks, siteChecks map[server][]*instance
 }
 
 func (c *config) findRelations() relations {
-	x := relations{map[futago.FacilityID][]*instance{}, map[futago.FacilityID]bool{}, map[*instance]server{}, map[server][]*instance{}}
+	x := relations{
+		hostChecks: map[futago.FacilityID][]*instance{}, monitored: map[futago.FacilityID]bool{},
+		servers: map[*instance]server{}, ownChecks: map[server][]*instance{}, siteChecks: map[server][]*instance{},
+	}
 	for _, in := range c.instances {
 		x.monitored[in.node] = true
 		pings := in.policy.Ping != nil && in.policy.Ping.Host == "" && !in.policy.ChecksLocalhost()
 		if pings || in.policy.Agent != nil {
 			x.hostChecks[in.node] = append(x.hostChecks[in.node], in)
 		}
-		if s, known := c.serverOf(in); known {
-			x.servers[in], x.webChecks[s] = s, append(x.webChecks[s], in)
+		s, known := c.serverOf(in)
+		if !known {
+			continue
+		}
+		x.servers[in] = s
+		if s.node == in.node {
+			x.ownChecks[s] = append(x.ownChecks[s], in)
+		} else {
+			x.siteChecks[s] = append(x.siteChecks[s], in)
 		}
 	}
 	return x
@@ -58,8 +68,8 @@ func (c *config) serverOf(in *instance) (_ server, known bool) {
 		return server{}, false
 	}
 	port := u.Port()
-	if port == "" {
-		port = u.Scheme
+	if port == "80" || port == "443" {
+		port = ""
 	}
 	if slices.Contains(in.host.Addresses, address) {
 		return server{in.node, port}, true
@@ -93,7 +103,7 @@ func (c *config) explainersOfPage(in *instance, now time.Time) (list []alert.Exp
 		list = c.explainersOfHost(s.node, in.policy.FailurePriority(), now)
 		list = slices.DeleteFunc(list, func(x alert.Explainer) bool { return slices.Contains(in.outlived, x.Subject) })
 	}
-	return c.withCounterparts(list, in, func(*instance) bool { return true })
+	return c.withCounterparts(list, in, func(other *instance) bool { return !slices.Contains(in.outlived, other.subject("")) })
 }
 
 // explainersOfResponse returns those of a web check that gets a wrong response. Another page may fail for another reason.
@@ -101,13 +111,33 @@ func (c *config) explainersOfResponse(in *instance) []alert.Explainer {
 	return c.withCounterparts(nil, in, func(other *instance) bool { return other.page() == in.page() })
 }
 
-// withCounterparts adds the server's own checks to the explainers of a site, and its sites to those of its own check.
+// counterparts returns the server's own checks for a site, and its sites for its own check.
+func (c *config) counterparts(in *instance) []*instance {
+	x := c.relations()
+	s := x.servers[in]
+	if in.node != s.node {
+		return x.ownChecks[s]
+	}
+	return x.siteChecks[s]
+}
+
+// withCounterparts adds the counterparts that fit to the explainers of a web check.
 func (c *config) withCounterparts(list []alert.Explainer, in *instance, fits func(*instance) bool) []alert.Explainer {
-	s := c.relations().servers[in]
-	for _, other := range c.relations().webChecks[s] {
-		isOwnAndSite := (other.node == s.node) != (in.node == s.node)
-		if isOwnAndSite && fits(other) && len(list) < alert.MaxExplainers {
-			list = append(list, alert.Explainer{Subject: other.subject(""), Priority: other.policy.FailurePriority(), OnlyIfSent: other.node != s.node})
+	host := c.relations().servers[in].node
+	for _, other := range c.counterparts(in) {
+		if fits(other) && len(list) < alert.MaxExplainers {
+			list = append(list, alert.Explainer{Subject: other.subject(""), Priority: other.policy.FailurePriority(), OnlyIfSent: other.node != host})
+		}
+	}
+	return list
+}
+
+// failedCounterparts returns those whose failure has an open alert. The caller holds mu.
+func (c *config) failedCounterparts(in *instance) (list []alert.Subject) {
+	isFailure := func(v monitoring.Verdict) bool { return v.Concern != alert.Threshold }
+	for _, other := range c.counterparts(in) {
+		if slices.ContainsFunc(other.state.Open(), isFailure) {
+			list = append(list, other.subject(""))
 		}
 	}
 	return list
@@ -150,7 +180,7 @@ func (e *Engine) relate(c *config, in *instance, r monitoring.Result) {
 	case r.FailedWhole() && !r[0].HasResponded(in.policy):
 		add("", c.explainersOfPage(in, e.env.Now()))
 	default:
-		in.outlived = c.problemsOfHost(c.hostOfSite(in))
+		in.outlived = append(c.problemsOfHost(c.hostOfSite(in)), c.failedCounterparts(in)...)
 		if r.FailedWhole() {
 			add("", c.explainersOfResponse(in))
 		}

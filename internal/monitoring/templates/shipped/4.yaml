@@ -152,6 +152,23 @@ monitors:
   allow_empty: true
   thresholds:
     retained_bytes: {warning: 1073741824}
+- name: postgresql-limits
+  rejected: warning
+  sql:
+    driver: postgres
+    port: 5432
+    database: postgres
+    key: datname
+    # A limit of 0 closes a database on purpose. Only pg_monitor sees which sessions are clients.
+    query: |-
+      SELECT datname, round(100.0 * (SELECT count(*) FROM pg_stat_activity AS a
+        WHERE a.datid = d.oid AND coalesce(a.backend_type, 'client backend') = 'client backend') / datconnlimit, 1) AS used_percent
+      FROM pg_database AS d WHERE datallowconn AND datconnlimit > 0
+  confirm: 3
+  failure: warning
+  allow_empty: true
+  thresholds:
+    used_percent: {warning: 95}
 ---
 name: mariadb
 description: Connections, long transactions and database sizes. The user needs the PROCESS and REFERENCES privileges.
@@ -267,6 +284,9 @@ monitors:
   sql:
     driver: mysql
     port: 3306
+    # Clients may time out and try again, so a wait counts from the blocking session's last step if that is earlier.
+    # MySQL names that session only to an account that may read locked values. So its wait counts from the latest
+    # step of any session that may block it: one that has locks, does not wait itself, and was there before the wait.
     query: |-
       SELECT coalesce(max(if(is_dump, 0, age)), 0) AS oldest_seconds, coalesce(max(if(is_dump, age, 0)), 0) AS dump_seconds,
         coalesce(max(waited), 0) AS wait_seconds,
@@ -276,10 +296,15 @@ monitors:
           greatest(timestampdiff(SECOND, trx_wait_started, convert_tz(now(), @@time_zone, 'SYSTEM')), coalesce(NULL /*M! , (SELECT max(p.time)
             FROM information_schema.innodb_lock_waits AS w JOIN information_schema.innodb_trx AS b ON b.trx_id = w.blocking_trx_id
             JOIN information_schema.processlist AS p ON p.id = b.trx_mysql_thread_id
-            WHERE w.requesting_trx_id = t.trx_id AND p.command IN ('Sleep', 'Query', 'Execute')) */, 0)) AS waited,
+            WHERE w.requesting_trx_id = t.trx_id AND p.command IN ('Sleep', 'Query', 'Execute')) */ /*!80000 , (SELECT min(p.time)
+            FROM information_schema.innodb_trx AS b JOIN information_schema.processlist AS p ON p.id = b.trx_mysql_thread_id
+            WHERE b.trx_lock_structs > 0 AND b.trx_state <> 'LOCK WAIT' AND b.trx_started <= t.trx_wait_started
+              AND p.command IN ('Sleep', 'Query', 'Execute')) */, 0)) AS waited,
           concat_ws(' of session ', concat('session ', trx_mysql_thread_id, ' waits for a row lock'), NULL /*M! , (SELECT min(b.trx_mysql_thread_id)
             FROM information_schema.innodb_lock_waits AS w JOIN information_schema.innodb_trx AS b ON b.trx_id = w.blocking_trx_id
-            WHERE w.requesting_trx_id = t.trx_id AND b.trx_state <> 'LOCK WAIT') */) AS cause
+            WHERE w.requesting_trx_id = t.trx_id AND b.trx_state <> 'LOCK WAIT') */ /*!80000 , (SELECT group_concat(b.trx_mysql_thread_id ORDER BY b.trx_started SEPARATOR ' or ')
+            FROM information_schema.innodb_trx AS b
+            WHERE b.trx_lock_structs > 0 AND b.trx_state <> 'LOCK WAIT' AND b.trx_started <= t.trx_wait_started) */) AS cause
         FROM information_schema.innodb_trx AS t
         UNION ALL SELECT 0, 0, time, concat('session ', id, ' is ', lower(state)) FROM information_schema.processlist
         WHERE command IN ('Query', 'Execute')
