@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -37,6 +38,7 @@ func newSmallManager(t *testing.T, services servicetest.All) smallManager {
 	t.Helper()
 	api, err := httpapi.New(httpapi.Options{
 		Services: servicetest.Of(services), Gatherer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Memory: 1 << 30,
+		ReplyDir: t.TempDir(), SpareDisk: func() int64 { return 1 << 40 },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -60,7 +62,7 @@ func (m smallManager) local(method, path, body string) (int, time.Duration) {
 type slowSearch struct{ *fake }
 
 func (slowSearch) Events(context.Context, futago.EventQuery) (futago.EventPage, error) {
-	time.Sleep(10 * time.Second)
+	time.Sleep(11 * time.Second)
 	return futago.EventPage{}, nil
 }
 
@@ -84,7 +86,8 @@ func TestAdmission_ShedsSearches(t *testing.T) {
 		for range 2 { // the second round needs all memory back
 			start(2, "/api/v1/events", http.StatusOK)
 			start(2, "/events", http.StatusOK)
-			start(64, "/api/v1/events", http.StatusServiceUnavailable)
+			start(8, "/api/v1/events", http.StatusOK) // their turns come within the wait
+			start(56, "/api/v1/events", http.StatusServiceUnavailable)
 			began := time.Now()
 			get("/events", http.StatusServiceUnavailable)
 			get("/api/v1/status", http.StatusOK)
@@ -175,18 +178,51 @@ func TestStalledClientsHoldUpNoOthers(t *testing.T) {
 	})
 }
 
-func TestStalledClientsYieldToTheirOwnSource(t *testing.T) {
+type longSearch struct{ *fake }
+
+func (longSearch) Events(context.Context, futago.EventQuery) (futago.EventPage, error) {
+	return futago.EventPage{Events: make([]futago.Event, 1000)}, nil
+}
+
+// slowReader takes some seconds for each write, as a steady client does whose socket's buffer is full.
+type slowReader struct {
+	*httptest.ResponseRecorder
+	deadline *atomic.Pointer[time.Time]
+}
+
+func (c slowReader) SetWriteDeadline(t time.Time) error {
+	c.deadline.Store(&t)
+	return nil
+}
+
+func (c slowReader) Write(p []byte) (int, error) {
+	time.Sleep(25 * time.Second)
+	if c.deadline.Load().Before(time.Now()) {
+		return 0, os.ErrDeadlineExceeded
+	}
+	return c.ResponseRecorder.Write(p)
+}
+
+func TestSlowReadersGetTheirListsAndHoldUpNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m := newSmallManager(t, newFake())
-		for range 4 {
-			client := newStalledClient()
-			defer client.leave()
-			go client.call(m.LocalHandler(), m.request(http.MethodGet, "/api/v1/events", nil))
+		m := newSmallManager(t, longSearch{newFake()})
+		var readers sync.WaitGroup
+		for range 20 {
+			readers.Go(func() {
+				w, began := slowReader{httptest.NewRecorder(), new(atomic.Pointer[time.Time])}, time.Now()
+				m.LocalHandler().ServeHTTP(w, m.request(http.MethodGet, "/api/v1/events?limit=1000", nil))
+				var page struct{ Events []struct{} }
+				err := json.Unmarshal(w.Body.Bytes(), &page)
+				if err != nil || len(page.Events) != 1000 || time.Since(began) < 2*time.Minute {
+					t.Errorf("a slow reader got %d events after %s: %v", len(page.Events), time.Since(began), err)
+				}
+			})
 		}
 		synctest.Wait()
-		if status, took := m.local(http.MethodGet, "/api/v1/events", ""); status != http.StatusOK || took == 0 || took > 3*time.Second {
-			t.Errorf("got %d after %s", status, took)
+		if status, took := m.local(http.MethodGet, "/api/v1/events", ""); status != http.StatusOK || took > 0 {
+			t.Errorf("another request got %d after %s", status, took)
 		}
+		readers.Wait()
 	})
 }
 

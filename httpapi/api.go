@@ -31,7 +31,7 @@ import (
 // Bounds of one request.
 const (
 	requestTimeout = rest.Timeout     // of work, streams apart
-	writeTimeout   = 60 * time.Second // until the client has taken the answer
+	writeTimeout   = 60 * time.Second // until the answer begins; the budget then renews it while the client reads
 )
 
 // API answers for one manager. Its methods are safe for concurrent use.
@@ -69,7 +69,7 @@ func New(o Options) (*API, error) {
 	a := &API{
 		o: o, log: o.Logger.With("component", "httpapi"), auth: newAuthenticator(o), metrics: newMetrics(),
 		streams: slots.New(maxStreams), files: make(chan struct{}, maxFiles), closing: make(chan struct{}), held: park.New(), turns: make(queue.Turns, queue.MaxTurns),
-		budget: budget.New(cmp.Or(o.Memory, memlimit.Capacity())),
+		budget: budget.New(cmp.Or(o.Memory, memlimit.Capacity()), budget.Disk{Dir: o.ReplyDir, Spare: o.SpareDisk}),
 	}
 	a.floating = newFloating(o.Floating)
 	a.spec = sync.OnceValues(func() (document, error) { return describe(a) })

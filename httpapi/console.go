@@ -11,6 +11,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago/httpapi/console"
+	"github.com/futago/futago/httpapi/internal/budget"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
@@ -54,13 +55,14 @@ func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)
 					return
 				}
 			}
+			var account *budget.Request
 			if err == nil && r.URL.Path == consoleLive {
 				var release func()
 				if release, err = a.openStream(c); err == nil {
 					defer release()
 				}
 			} else if err == nil {
-				account := a.budget.Open(w, c.sharing())
+				account = a.budget.Open(w, c.sharing())
 				defer account.Close()
 				ctx = timeseries.WithBudget(ctx, account.Grow)
 				w, err = account, admitPage(account, r, chi.RouteContext(ctx).RoutePattern())
@@ -69,6 +71,9 @@ func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)
 				pages, ctx = c.custom.console(), context.WithValue(ctx, chi.RouteCtxKey, nil)
 			}
 			pages.ServeHTTP(w, r.WithContext(context.WithValue(ctx, visitorKey{}, visitor{c, err})))
+			if account != nil {
+				account.Send()
+			}
 		})
 	}
 	a.mountPages(r.With(a.audit, byRole), console.Options{Services: a.o.Services})

@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago/internal/site/service"
 )
 
-// Options are what New needs. All fields are needed but Join, Now, Memory and Floating.
+// Options are what New needs. All fields are needed but Join, Now, Memory, ReplyDir, SpareDisk and Floating.
 type Options struct {
 	Services service.Services
 	// Gatherer gives the manager's own metrics to /metrics.
@@ -29,6 +29,9 @@ type Options struct {
 	Now func() time.Time
 	// Memory is the manager's, in bytes; that of this process when 0.
 	Memory int64
+	// ReplyDir is where long replies wait for their clients, while SpareDisk reports bytes that nothing else needs.
+	ReplyDir  string
+	SpareDisk func() int64
 	// Floating are the addresses that move with the leadership.
 	Floating []netip.Prefix
 }

@@ -48,6 +48,7 @@ func (m *Manager) listenAPI(ctx context.Context) (_ *apiServer, err error) {
 	api, err := httpapi.New(httpapi.Options{ //nolint:contextcheck // requests bring their own
 		Services: m.allServices(), Gatherer: m.registry, Join: m.admission, SessionKey: m.dir.Keys().Derive(sessionKeyPurpose),
 		Version: version.String(), Logger: m.log, Now: m.now, Floating: m.cfg.Floating.Addresses,
+		ReplyDir: m.dir.Path(), SpareDisk: m.spareDisk,
 	})
 	if err != nil {
 		return nil, err

@@ -21,6 +21,12 @@ func freeBytes(dir string) (uint64, error) {
 	return st.Bavail * uint64(st.Bsize), nil
 }
 
+// spareDisk returns the free space that can be used for a moment without coming near the level at which intake stops.
+func (m *Manager) spareDisk() int64 {
+	free, _ := freeBytes(m.dir.Path()) // 0 after an error
+	return int64(free) - 2*reserve.MinFree(m.cfg.MinFree).Intake()
+}
+
 // spaceCheck is how often the room is looked at.
 const spaceCheck = 200 * time.Millisecond
 

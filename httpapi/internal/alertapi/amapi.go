@@ -74,7 +74,7 @@ func amList(r routes, op huma.Operation, write func(*amapi.AlertQuery, context.C
 	})
 }
 
-// amListTimeout includes the time in which the client reads the list.
+// amListTimeout allows for a list that the spool of replies cannot take, and that is written at the client's pace.
 const amListTimeout = 2 * rest.Timeout
 
 type amFilter struct {

@@ -2,7 +2,8 @@
 //
 // A request reserves memory for its body before it is received, and then for its work and reply.
 // Each purpose has its own share, so a large import cannot hold up status or a post of alerts.
-// A client that stops sending or reading is disconnected once another request needs its memory.
+// Its reply waits for the client in a spool, after that memory has been returned. A client that stops sending,
+// or that stops reading what the spool cannot take, is disconnected once another request needs its memory.
 package budget
 
 import (
@@ -23,6 +24,9 @@ type Budget struct {
 	essential *pool // status, and what repairs a cluster
 	agents    *pool // the bodies that agents send
 	streams   *pool // the pages that live streams are reading
+	// unsent and unsentOnDisk are the replies that wait for their clients.
+	unsent, unsentOnDisk *pool
+	disk                 Disk
 	// maxFile is the memory for parsing one file. A request that needs so much runs beside no other of its size.
 	maxFile int64
 
@@ -32,11 +36,12 @@ type Budget struct {
 }
 
 // New returns the budget of a manager with so many bytes of memory.
-func New(memory int64) *Budget {
+func New(memory int64, disk Disk) *Budget {
 	part := min(memory/4, maxBudget) / 32
 	return &Budget{
-		bodies: newPool(5 * part), ordinary: newPool(5 * part), large: newPool(16 * part),
+		bodies: newPool(5 * part), ordinary: newPool(4 * part), large: newPool(16 * part),
 		essential: newPool(part), agents: newPool(2 * part), streams: newPool(3 * part),
+		unsent: newPool(part), unsentOnDisk: newPool(min(memory, maxBudget)), disk: disk,
 		maxFile: memory / 8 * 3,
 		replies: map[string]int64{},
 	}

@@ -9,7 +9,7 @@ import (
 
 func TestQueriesCountAgainstTheBudget(t *testing.T) {
 	const mib = 1 << 20
-	b := New(1 << 30)
+	b := New(1<<30, Disk{})
 	open := func(bytes int64) *Request {
 		q := b.Open(httptest.NewRecorder(), slots.Caller{})
 		if err := q.Reserve(t.Context(), Need{Bytes: bytes}); err != nil {

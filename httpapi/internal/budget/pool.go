@@ -11,9 +11,11 @@ import (
 )
 
 const (
-	// A request that finds no memory waits in a short queue.
+	// A request that finds no memory waits in a short queue: up to queueWait for the memory of
+	// other sources, and up to ownWait for its turn among the requests of its own.
 	queueLength = 64
 	queueWait   = 5 * time.Second
+	ownWait     = 30 * time.Second
 	// stallCheck is how often a waiting request checks for stalled clients.
 	stallCheck = 250 * time.Millisecond
 )
@@ -54,9 +56,22 @@ func (p *pool) largest() int64 { return p.limit / 4 * 3 }
 
 // raise grants a claim, or enlarges it, if the pool has the memory now.
 func (c *claim) raise(bytes int64) bool {
+	c.pool.mu.Lock()
+	defer c.pool.mu.Unlock()
+	return c.raiseLocked(bytes)
+}
+
+// raiseWithinShare does so only if its source then has no more than stays free.
+func (c *claim) raiseWithinShare(bytes int64) bool {
 	p := c.pool
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	more := bytes - c.bytes
+	return p.sources[c.source]+more <= p.limit-p.used-more && c.raiseLocked(bytes)
+}
+
+func (c *claim) raiseLocked(bytes int64) bool {
+	p := c.pool
 	more := bytes - c.bytes
 	if more <= 0 {
 		return true
@@ -111,13 +126,23 @@ func (c *claim) take(ctx context.Context, who slots.Caller) error {
 	leave := c.pool.queue.Take(who)
 	if leave != nil {
 		defer leave()
-		ctx, cancel := context.WithTimeout(ctx, queueWait)
+		ctx, cancel := context.WithTimeout(ctx, c.patience())
 		defer cancel()
 		if c.await(ctx) == nil {
 			return nil
 		}
 	}
 	return futago.Errorf(futago.CodeUnavailable, "other requests are using the memory that this one needs").WithAction("retry in a few seconds")
+}
+
+// patience returns how long a claim may wait. It is longer if its source has memory, which it gets next.
+func (c *claim) patience() time.Duration {
+	c.pool.mu.Lock()
+	defer c.pool.mu.Unlock()
+	if c.pool.sources[c.source] > 0 {
+		return ownWait
+	}
+	return queueWait
 }
 
 // await waits until a claim is granted. Meanwhile it disconnects the stalled clients in its way.

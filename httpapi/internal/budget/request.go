@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"slices"
 	"sync"
 	"time"
 
@@ -18,8 +17,6 @@ const (
 	// A client is stalled if it takes longer than stall to send or read one piece.
 	piece = 32 << 10
 	stall = 2 * time.Second
-	// replyFactor is the memory for each byte of a reply: its values, and the encoder's growing buffer.
-	replyFactor = 3
 )
 
 // Request is the response writer of one request, and has its reservations.
@@ -38,6 +35,9 @@ type Request struct {
 	more     *claim
 	// reply is the memory of the largest write.
 	reply int64
+	// spool has the reply so far. It is nil once the reply goes straight to the client.
+	spool     *spool
+	hasHeader bool
 	// received says that the whole body is in memory.
 	received bool
 
@@ -48,19 +48,26 @@ type Request struct {
 	interrupt func(time.Time) error
 }
 
-// Open begins a request, which has reserved nothing yet. It must be closed.
+// Open begins a request, which has reserved nothing yet. Call [Request.Send] after its handler, and close it in any case.
 func (b *Budget) Open(w http.ResponseWriter, who slots.Caller) *Request {
 	return &Request{ResponseWriter: w, budget: b, who: who}
 }
 
-// Close returns the request's memory.
+// Close returns all that the request has, and drops a reply that was not sent.
 func (q *Request) Close() {
+	q.endWork()
+	q.spool.close()
+}
+
+// endWork returns the memory of the request's body and work.
+func (q *Request) endWork() {
 	if q.work != nil {
 		q.budget.noteReply(q.route, q.reply)
 	}
 	q.work.release()
 	q.more.release()
 	q.body.release()
+	q.work, q.body = nil, nil
 }
 
 // Need is what a route reserves.
@@ -162,6 +169,7 @@ func (q *Request) Reserve(ctx context.Context, need Need) error {
 	}
 	q.route, q.work, q.reserved = need.Route, work, *work
 	q.more = q.budget.large.claim(q.who, 0, q)
+	q.spool = q.budget.newSpool(q.who)
 	return nil
 }
 
@@ -182,35 +190,6 @@ func (q *Request) Grow(total int64) bool {
 		client.cutIfStalled()
 	}
 	return false
-}
-
-// Holds notes that the values of a reply, which is written in parts, take some bytes until it is sent.
-func (q *Request) Holds(bytes int64) { q.reply = max(q.reply, bytes) }
-
-// Write implements [io.Writer]. A reply that is larger than was reserved raises the reservation.
-func (q *Request) Write(data []byte) (written int, _ error) {
-	if q.work == nil || len(data) == 0 {
-		return q.ResponseWriter.Write(data)
-	}
-	q.reply = max(q.reply, replyFactor*int64(len(data)))
-	if q.reply > q.work.bytes+piece {
-		larger := q.budget.poolFor(q.reply).claim(q.who, q.reply, q)
-		larger.force()
-		q.work.release()
-		q.work = larger
-	}
-	defer q.awaitClient(nil)
-	interrupt := http.NewResponseController(q.ResponseWriter).SetWriteDeadline
-	for part := range slices.Chunk(data, piece) {
-		q.awaitClient(interrupt)
-		n, err := q.ResponseWriter.Write(part)
-		written += n
-		if err != nil {
-			q.Lost = true
-			return written, err
-		}
-	}
-	return written, nil
 }
 
 // SetReadDeadline serves [http.ResponseController]. It does nothing once the body has been received,
