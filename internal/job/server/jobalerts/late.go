@@ -74,7 +74,8 @@ func (r *round) raiseLate(s *session, e report) error {
 }
 
 // lateJobs returns an obstacle for each missed deadline that still matters.
-func (r *round) lateJobs(ctx context.Context, open map[string]*session) (list []obstacle, err error) {
+func (r *round) lateJobs(ctx context.Context) (list []obstacle, err error) {
+	var s *session // of the last deadline, which the next may share
 	now := r.Env.Now().UTC()
 	for _, name := range slices.Sorted(maps.Keys(r.deadlines.docs)) {
 		m := r.deadlines.docs[name]
@@ -85,8 +86,7 @@ func (r *round) lateJobs(ctx context.Context, open map[string]*session) (list []
 		if !m.Over.IsZero() && !m.Repeated {
 			continue
 		}
-		s := open[m.Session]
-		if s == nil {
+		if s == nil || s.id != m.Session {
 			if s, err = r.session(ctx, m.Session); err != nil {
 				return nil, err
 			}
@@ -120,7 +120,8 @@ func (r *round) lateJob(ctx context.Context, m missedDeadline, s *session, now t
 		d := j.def.Deadlines[n]
 		return d.Must == m.Must && d.Else != "" && d.Else != futago.JobVerbHold
 	})
-	o := obstacle{s: s, j: j, name: jobLate, kind: m.Must, fact: m.Fact, nodes: j.owedNodes()}
+	o := newObstacle(s, j, jobLate, m.Must, m.Fact)
+	o.nodes = j.owedNodes()
 	o.stuck = overdue && (!remedied || now.Sub(m.At) >= remedyTime)
 	if !o.stuck && slices.Contains(j.def.Notify, "late") { // it has had its warning
 		return nil, err

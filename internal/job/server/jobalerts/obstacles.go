@@ -29,8 +29,14 @@ const (
 
 // obstacle is what keeps one job of a session from going on.
 type obstacle struct {
-	s *session
-	j *job
+	// It names its session and job, and does not keep them: all open sessions together may have a million runs.
+	session string
+	number  uint64
+	unit    futago.JobID
+	day     string
+	job     futago.JobID
+	// problem is the same for the obstacles that share an alert.
+	problem string
 	// name is that of its alert, and kind tells the obstacles of that alert apart.
 	name, kind string
 	// stuck says that it is no part of the plan, unlike an approval.
@@ -39,15 +45,19 @@ type obstacle struct {
 	nodes []futago.FacilityID
 }
 
-// problem is the same for the obstacles that share an alert.
-func (o *obstacle) problem() string { return problemName(o.name, o.s, o.j) }
+func newObstacle(s *session, j *job, name, kind string, said *futago.Fact) obstacle {
+	return obstacle{
+		session: s.id, number: s.number, unit: s.unit, day: s.stored.Start.Day, job: j.Job,
+		problem: problemName(name, s, j), name: name, kind: kind, fact: said,
+	}
+}
 
 func problemName(name string, s *session, j *job) string { return name + " " + s.key(j) }
 
-func (o *obstacle) key() string { return o.s.id + "/" + string(o.j.Job) }
+func (o *obstacle) key() string { return o.session + "/" + string(o.job) }
 
 // news is the same for the obstacles of an alert that one message covers.
-func (o *obstacle) news() string { return o.kind + " " + o.s.stored.Start.Day }
+func (o *obstacle) news() string { return o.kind + " " + o.day }
 
 // finder looks for the obstacles of open sessions at one moment.
 type finder struct {
@@ -68,11 +78,9 @@ func (r *round) obstacles(ctx context.Context) ([]obstacle, error) {
 	if f.restores, err = work.Restores.Scan(ctx, r.replica.Records(), record.Range{}); err != nil {
 		return nil, err
 	}
-	open := map[string]*session{}
 	for i := range heads {
 		s, err := r.session(ctx, heads[i].ID)
 		if err == nil && s != nil && s.whole != nil {
-			open[s.id] = s
 			err = f.inSession(ctx, s)
 		}
 		if err != nil {
@@ -80,14 +88,16 @@ func (r *round) obstacles(ctx context.Context) ([]obstacle, error) {
 		}
 	}
 	r.absent = f.gone
-	late, err := r.lateJobs(ctx, open)
+	late, err := r.lateJobs(ctx)
 	all := slices.Concat(f.found, late)
-	slices.SortStableFunc(all, func(a, b obstacle) int { return cmp.Compare(a.s.number, b.s.number) })
+	slices.SortStableFunc(all, func(a, b obstacle) int { return cmp.Compare(a.number, b.number) })
 	return all, err
 }
 
 func (f *finder) add(s *session, j *job, kind string, said *futago.Fact, nodes []futago.FacilityID) {
-	f.found = append(f.found, obstacle{s: s, j: j, name: jobWaiting, kind: kind, stuck: true, fact: said, nodes: nodes})
+	o := newObstacle(s, j, jobWaiting, kind, said)
+	o.stuck, o.nodes = true, nodes
+	f.found = append(f.found, o)
 }
 
 func (f *finder) inSession(ctx context.Context, s *session) error {
@@ -125,7 +135,7 @@ func (f *finder) inRuns(s *session, j *job) {
 		case run.State != futago.JobRunning:
 		case j.def.Approval != nil:
 			asks := jobfact.Because.New(jobfact.AwaitsApproval.New(s.title(j)), fact.Output(run.Detail))
-			f.found = append(f.found, obstacle{s: s, j: j, name: jobWaiting, kind: "approval", fact: fact.All(asks, jobfact.Answer.New(s.id, j.Job))})
+			f.found = append(f.found, newObstacle(s, j, jobWaiting, "approval", fact.All(asks, jobfact.Answer.New(s.id, j.Job))))
 		case run.Node == "":
 		case run.End == futago.RunIndeterminate:
 			unknown = append(unknown, run.Node)

@@ -68,10 +68,10 @@ func (r *round) survey(ctx context.Context) error {
 	problems, stalls := map[string][]obstacle{}, map[string]work.Stall{}
 	r.obstructed = map[string]bool{}
 	for _, o := range all {
-		problems[o.problem()] = append(problems[o.problem()], o)
+		problems[o.problem] = append(problems[o.problem], o)
 		r.obstructed[o.key()] = true
-		if o.stuck && stalls[o.s.id].Why == nil {
-			stalls[o.s.id] = work.Stall{Session: o.s.id, Why: o.fact}
+		if o.stuck && stalls[o.session].Why == nil {
+			stalls[o.session] = work.Stall{Session: o.session, Why: o.fact}
 		}
 	}
 	if err := r.followBlockages(ctx, problems); err != nil {
@@ -110,7 +110,7 @@ func (r *round) followBlockages(ctx context.Context, problems map[string][]obsta
 // raiseBlockage notifies a problem once, and again for another kind of obstacle or another business day.
 func (r *round) raiseBlockage(name string, list []obstacle) error {
 	before, known := r.blockages.docs[name]
-	b := blockage{Name: list[0].name, Key: cmp.Or(before.Key, list[0].key()), Job: list[0].j.Job}
+	b := blockage{Name: list[0].name, Key: cmp.Or(before.Key, list[0].key()), Job: list[0].job}
 	b.Told = slices.DeleteFunc(slices.Clone(before.Told), func(told string) bool {
 		return !slices.ContainsFunc(list, func(o obstacle) bool { return o.news() == told })
 	})
@@ -123,15 +123,15 @@ func (r *round) raiseBlockage(name string, list []obstacle) error {
 			priority = alert.Critical
 		}
 		b.Nodes = union(b.Nodes, o.nodes)
-		sessions[o.s.id] = true
+		sessions[o.session] = true
 	}
 	speaker := list[slices.IndexFunc(list, func(o obstacle) bool { return o.news() == b.Told[len(b.Told)-1] })]
-	b.Session = speaker.s.id
+	b.Session = speaker.session
 	said := speaker.fact
 	if len(sessions) > 1 {
 		said = fact.All(said, jobfact.Sessions.New(len(sessions)))
 	}
-	signal := about(b.Session, jobSignal(b.Name, b.Key, speaker.s.unit, priority, said))
+	signal := about(b.Session, jobSignal(b.Name, b.Key, speaker.unit, priority, said))
 	signal.Affects.Nodes = b.Nodes
 	if b.Name == jobLate && r.alerts.Get(signal.Subject).Priority == alert.Critical { // it is about to end, or to repeat
 		signal.Priority = alert.Critical
