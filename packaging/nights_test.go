@@ -34,7 +34,7 @@ const addNightServer = `
 	m credential set - <<<'{name: db, sql: {user: futago, password: secret}}'
 	m node set srv --credential db
 	m monitor add postgresql srv --set via=_agent --set transaction_seconds=20
-	m monitor add postgresql srv --name shop --set via=_agent --set port=5433 --set wait_seconds=20
+	m monitor add postgresql srv --name shop --set via=_agent --set port=5433 --set wait_seconds=20 --user futago <<<secret
 	m monitor add mariadb srv --set via=_agent --set wait_seconds=20
 	m monitor add mariadb-replication srv --set via=_agent
 	m monitor add redis srv --set via=_agent
@@ -50,6 +50,7 @@ const addNightServer = `
 	unit srv report.timer '[Timer]\nOnActiveSec=1\nAccuracySec=1\nRemainAfterElapse=no'
 	srv systemctl daemon-reload
 	await says 'mariadb-replication +srv +127.0.0.1 +ok' m monitor status --on srv
+	await says 'postgresql-transactions-srv-shop +srv +- +ok' m monitor status --on srv
 	await says 'linux-units +slow +- +ok' m monitor status --on slow
 	for site in shop intranet; do await says "web-page +$site .* ok" m monitor status --on $site; done
 `
