@@ -28,7 +28,7 @@ func (r *deadlineRecorder) SetReadDeadline(t time.Time) error {
 // A read deadline that passes after the body has been read cancels the request.
 func TestRewrittenBodyLeavesNoReadDeadline(t *testing.T) {
 	router, w := chi.NewRouter(), &deadlineRecorder{ResponseRecorder: httptest.NewRecorder()}
-	a := &API{budget: budget.New(1 << 30)}
+	a := &API{budget: budget.New(1<<30, budget.Disk{})}
 	router.Use(a.metered)
 	op := huma.Operation{Method: http.MethodPut, Path: "/thing", Middlewares: huma.Middlewares{a.admitOperation("", nil), ignoreReadOnly(nil)}}
 	type input struct {
