@@ -206,8 +206,15 @@ func declared(k resource.Kind) collection {
 	}
 	info := k.Describe()
 	putOne := setter{doc: info.Doc, request: k.Type(), reply: k.Type(), write: put}
-	if info.Class == alert.ClassChannel {
+	remove := remover{doc: "Refused while another object refers to it, unless it is forced.", write: func(ctx context.Context, w write) error {
+		_, err := w.apply(ctx, k, resource.Change{Remove: w.name})
+		return err
+	}}
+	switch info.Class {
+	case alert.ClassChannel:
 		putOne = offeringRoute(putOne)
+	case alert.Silences.Class:
+		putOne, remove = offeringCalendar(putOne), removingCalendar(remove)
 	}
 	return collection{
 		patch:   patch,
@@ -217,9 +224,6 @@ func declared(k resource.Kind) collection {
 		get:     getter{"", k.Type(), get},
 		put:     putOne,
 		putMany: putMany,
-		remove: remover{doc: "Refused while another object refers to it, unless it is forced.", write: func(ctx context.Context, w write) error {
-			_, err := w.apply(ctx, k, resource.Change{Remove: w.name})
-			return err
-		}},
+		remove:  remove,
 	}
 }

@@ -67,11 +67,16 @@ func TestConsole_OperateCluster(t *testing.T) {
 		wantStatus(t, s.press(t, futago.RoleOperator, "/cluster", form), http.StatusForbidden)
 		wantStatus(t, s.press(t, futago.RoleAdmin, "/cluster", form), http.StatusSeeOther)
 	}
+	cluster := func(role futago.Role) string {
+		return string(s.do(t, request{path: "/cluster", token: s.tokens[role]}).body)
+	}
+	wantContains(t, cluster(futago.RoleOperator), "A switchover or maintenance needs an admin.")
+	wantContains(t, cluster(futago.RoleAdmin), "Its failover groups move to the other host.")
 	press("maintenance")
 	if m, _ := s.fake.status.InMaintenance("b"); !m.Until.Equal(at.Add(2*time.Hour)) || m.Reason != "new disk" || s.fake.forced {
 		t.Errorf("maintenance %+v, forced %t", m, s.fake.forced)
 	}
-	wantContains(t, string(s.do(t, request{path: "/cluster", token: s.tokens[futago.RoleAdmin]}).body), `value="end-maintenance"`)
+	wantContains(t, cluster(futago.RoleAdmin), `value="end-maintenance"`)
 	press("end-maintenance")
 	press("switch")
 	if s.fake.status.Maintenance != nil || s.fake.leader != "b" {

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/service"
@@ -18,16 +19,17 @@ import (
 
 // nodeAddition is a new node with what it needs.
 type nodeAddition struct {
-	Node         NodeView       `json:"node"`
-	ExpectsAgent bool           `json:"expects_agent,omitempty" doc:"Its agent is about to be installed, so give no warning about that."`
-	Silence      *alert.Silence `json:"silence,omitempty" doc:"A silence to set with it, as for the time of the installation."`
+	Node         NodeView            `json:"node"`
+	ExpectsAgent bool                `json:"expects_agent,omitempty" doc:"Its agent is about to be installed, so give no warning about that."`
+	Silence      *alert.Silence      `json:"silence,omitempty" doc:"A silence to set with it, as for the time of the installation."`
+	Monitor      *monitoring.Monitor `json:"monitor,omitempty" doc:"A new monitor to create with it."`
 }
 
 func (a *API) nodeAdditionOperation(api huma.API) {
 	op := huma.Operation{
 		OperationID: "add-node", Method: http.MethodPost, Path: repositoryPath + "/additions", Tags: []string{"repository"},
 		Summary:     "Add a node with its scopes",
-		Description: "Creates the node, those of its scopes that do not exist, and the silence: all or none. If the node exists, the response is 412.",
+		Description: "Creates the node, those of its scopes that do not exist, the silence and the monitor: all or none. If the node exists, the response is 412.",
 	}
 	errorsOf(&op, http.StatusPreconditionFailed)
 	change(a, api, op, rest.Writes("nodes"), func(ctx context.Context, who service.Actor, in *rest.Body[nodeAddition]) (*body[Imported], error) {
@@ -42,14 +44,39 @@ func (a *API) nodeAdditionOperation(api huma.API) {
 			}
 			request.Along = []resource.Objects{{Kind: alert.Silences, Set: []json.RawMessage{doc}}}
 		}
+		if in.Body.Monitor != nil {
+			doc, err := json.Marshal(in.Body.Monitor)
+			if err != nil {
+				return nil, err
+			}
+			if err := allows(callerOf(ctx), monitoring.Monitors.Describe().RoleFor(doc)); err != nil {
+				return nil, fmt.Errorf("monitor: %w", err)
+			}
+			request.Along = append(request.Along, resource.Objects{Kind: monitoring.Monitors, Set: []json.RawMessage{doc}})
+		}
 		return a.edit(ctx, who, func(e *node.Edit) error {
 			x, err := a.o.Services.Nodes.Repository(ctx)
 			if err != nil {
 				return err
 			}
-			return addNode(e, x, in.Body.Node)
+			if err := addNode(e, x, in.Body.Node); err != nil || in.Body.Monitor == nil {
+				return err
+			}
+			return a.checkNewMonitor(ctx, in.Body.Monitor.Name)
 		})
 	})
+}
+
+// checkNewMonitor refuses a name that a monitor has.
+func (a *API) checkNewMonitor(ctx context.Context, name string) error {
+	_, err := a.o.Services.Objects.GetObject(ctx, monitoring.Monitors, name)
+	switch {
+	case err == nil:
+		return futago.Errorf(futago.CodeConflict, "monitor %q exists already", name).WithAction("choose another name")
+	case futago.CodeOf(err) == futago.CodeNotFound:
+		return nil
+	}
+	return err
 }
 
 // addNode adds a node that the repository x lacks, and its missing scopes.

@@ -118,21 +118,19 @@ const nobodyNotified = "Nobody was notified"
 
 // handlingOf is an alert's status in the console's words.
 func handlingOf(a *alert.Alert) (words string, unrouted bool) {
-	shown := *a
+	h := a.Handling()
+	if h.Ending == alert.Closed {
+		h.Ending = alert.Resolved
+	}
 	silenced := a.Open() && a.Silenced()
-	if silenced {
-		shown.Withheld = "silenced" // the mark of its node has the details
+	unrouted = h.Withheld != "" && a.Hold == "" && len(a.Outcomes) == 0
+	switch {
+	case silenced && a.Ack != nil:
+		h.Trailing = append(h.Trailing, "silenced")
+	case silenced:
+		h.Withheld = "withheld: silenced" // the mark of its node has the details
+	case unrouted:
+		h.Withheld = nobodyNotified
 	}
-	words = shown.Status()
-	if a.Ending == alert.Closed {
-		words = strings.Replace(words, alert.Closed, alert.Resolved, 1)
-	}
-	if silenced && a.Ack != nil {
-		words += ", silenced"
-	}
-	unrouted = a.Open() && a.Ack == nil && a.Withheld != "" && a.Hold == "" && len(a.Outcomes) == 0
-	if unrouted {
-		words = strings.Replace(words, "withheld: "+a.Withheld, nobodyNotified, 1)
-	}
-	return words, unrouted
+	return h.String(), unrouted
 }

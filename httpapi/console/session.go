@@ -233,6 +233,12 @@ type jobRun struct {
 	Order *shownRun
 }
 
+// TimedOut reports whether it has failed because it was stopped at its job's timeout.
+func (r jobRun) TimedOut() bool { return timedOut(&r.SessionRun) }
+
+// OutcomeUnknown reports whether a person has to say what became of it.
+func (r jobRun) OutcomeUnknown() bool { return unknown(&r.SessionRun) }
+
 // How much the page of a job has, the worst first.
 const (
 	shownRuns    = 200

@@ -87,7 +87,7 @@ func stateOfRun(r futago.SessionRun) State {
 		return State{"accepted", "good"}
 	case r.From != "" && r.Status == futago.JobNormal:
 		return State{"kept", "good"}
-	case r.State == futago.JobEnded && !r.TimedOutAt.IsZero() && r.Status != futago.JobNormal:
+	case timedOut(&r):
 		return State{"timed out", lookOf(r.Status)}
 	case r.State == futago.JobEnded && r.End == futago.RunNotStarted:
 		return State{"not started", "bad"}
@@ -98,6 +98,11 @@ func stateOfRun(r futago.SessionRun) State {
 	default:
 		return State{string(r.State), "dim"}
 	}
+}
+
+// timedOut reports whether a run has failed because it was stopped at its job's timeout.
+func timedOut(r *futago.SessionRun) bool {
+	return r.State == futago.JobEnded && !r.TimedOutAt.IsZero() && r.Status != futago.JobNormal
 }
 
 // unknown reports whether a person has to say what became of a run.

@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/futago/futago/internal/futago"
@@ -238,45 +237,7 @@ func (a *Alert) ending() string {
 }
 
 // Status summarises how an alert that [ArchiveIndex.List] or [Explain] returned is being handled.
-func (a *Alert) Status() string {
-	var parts []string
-	delivery := a.deliveryStatus()
-	switch {
-	case a.Priority.Closes():
-		parts = []string{a.ending() + " after " + a.ChangedAt.Sub(a.Since).Round(time.Second).String()}
-	case a.Ack != nil && a.Ack.By != "":
-		parts = []string{"acknowledged by " + a.Ack.By + " for " + a.Ack.Owner}
-	case a.Ack != nil:
-		parts = []string{"acknowledged by " + a.Ack.Owner}
-	case a.Withheld != "":
-		parts = []string{"withheld: " + a.Withheld}
-	}
-	unsent := slices.ContainsFunc(a.Outcomes, func(o Outcome) bool { return o.State != StateNotified })
-	switch {
-	case delivery != "" && (parts == nil || unsent):
-		parts = append(parts, delivery)
-	case delivery != "" && a.Open() && a.Ack == nil:
-		parts = append(parts, "notified earlier")
-	case delivery == "" && a.Priority.Closes() && a.Withheld != "" && len(a.Notified)+len(a.Closed) == 0:
-		parts = append(parts, "not notified")
-	}
-	if a.Delayed != "" {
-		parts = append(parts, "delayed: "+a.Delayed)
-	}
-	status := cmp.Or(strings.Join(parts, ", "), StatePending)
-	if !a.Open() {
-		return status
-	}
-	if a.Flapping {
-		status = "flapping, " + status
-	}
-	if a.NoData && a.Priority != Unknown { // what was notified is the earlier problem
-		status += ", no data now"
-	} else if a.NoData {
-		status = "no data, " + status
-	}
-	return status
-}
+func (a *Alert) Status() string { return a.Handling().String() }
 
 // LastProblem returns the current problem, or the last one of a resolved alert.
 func (a *Alert) LastProblem() Problem {

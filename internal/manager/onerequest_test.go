@@ -19,6 +19,8 @@ func TestOneRequest(t *testing.T) {
 	tier.Long(t)
 	admin := newAdmin(t)
 	admin.checkNodeAddition()
+	admin.checkNodeWithMonitor()
+	admin.checkWeeklySilence()
 	admin.checkProbeConditions()
 	admin.checkScanWithCommunity()
 	admin.checkUserWithTokens()
@@ -60,6 +62,51 @@ func (r remote) checkNodeAddition() {
 	r.stores("nodes/db1", `"DB"`, `"linux-host"`)
 	r.stores("silences/install", `"db1"`)
 	r.do(412, "POST", "repository/additions", valid)
+}
+
+func (r remote) checkNodeWithMonitor() {
+	addition := func(node, check string) string {
+		return `{"node":{"id":"` + node + `","platform":"other","addresses":["127.0.0.1"]},"monitor":{"name":"port","on":"` + node + `",` + check + `}}`
+	}
+	r.do(422, "POST", "repository/additions", addition("printer", `"call":{"cron":"never"}`))
+	r.do(404, "GET", "nodes/printer", "")
+	r.withRole("nodes-only", `"permissions":{"nodes":"write"}`).do(403, "POST", "repository/additions", addition("printer", `"tcp":{"port":1}`))
+	for range 2 {
+		r.do(200, "POST", "repository/additions", addition("printer", `"tcp":{"port":1}`), "Idempotency-Key", strings.Repeat("5", 32))
+	}
+	r.do(409, "POST", "repository/additions", addition("scanner", `"tcp":{"port":2}`))
+	r.do(404, "GET", "nodes/scanner", "")
+	r.stores("monitors/port", `"on":"printer"`)
+}
+
+func (r remote) checkWeeklySilence() {
+	const weekly = "?days=sat,sun&hours=02:00-04:00&time_zone=Asia/Tokyo"
+	silence := func(name, calendar string) string {
+		return `{"name":"` + name + `","on":["db1"],"calendar":"` + calendar + `"}`
+	}
+	r.do(422, "PUT", "silences/night?days=someday&hours=02:00-04:00", silence("night", "night"))
+	r.do(422, "PUT", "silences/night?days=sat", silence("night", "night"))
+	r.do(422, "PUT", "silences/night"+weekly, silence("night", "other"))
+	r.withRole("silences-only", `"permissions":{"silences":"write"}`).do(403, "PUT", "silences/night"+weekly, silence("night", "night"))
+	r.do(200, "PUT", "silences/night"+weekly+"&dry_run=true", silence("night", "night"))
+	r.do(404, "GET", "silences/night", "")
+	r.do(404, "GET", "calendars/night", "")
+
+	r.do(200, "PUT", "calendars/office", `{"name":"office","rules":[{"days":["mon-fri"]}]}`)
+	r.do(409, "PUT", "silences/office"+weekly, silence("office", "office"))
+	r.stores("calendars/office", "mon-fri")
+
+	for i, name := range []string{"night", "shared", "patch"} {
+		for range 2 {
+			r.do(200, "PUT", "silences/"+name+weekly, silence(name, name), "If-None-Match", "*", "Idempotency-Key", strings.Repeat(strconv.Itoa(i+1), 32))
+		}
+	}
+	r.stores("calendars/night", `"time_zone":"Asia/Tokyo","rules":[{"days":["sat","sun"],"hours":["02:00-04:00"]}]`)
+	r.do(200, "PUT", "silences/borrower", silence("borrower", "shared"))
+	r.do(204, "DELETE", "silences/night?with_calendar=true", "")
+	r.do(204, "POST", "silences/removals?with_calendar=true", `["shared","patch"]`)
+	r.shows("calendars", []string{`"shared"`}, []string{`"night"`, `"patch"`})
+	r.shows("silences", []string{`"borrower"`}, []string{`"name":"shared"`, `"night"`, `"patch"`})
 }
 
 func (r remote) checkProbeConditions() {

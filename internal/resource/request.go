@@ -25,7 +25,7 @@ type Request struct {
 	Limited bool
 	// Assumed are targets that count as existing.
 	Assumed []Target
-	// RemovedToo names further objects that a removal takes with it. Nothing can refer to their kinds.
+	// RemovedToo names further objects that a removal takes with it. A calendar stays if it is still used.
 	RemovedToo []Target
 	// ExpectedAgents are nodes whose agents are about to be installed, so their absence is no warning.
 	ExpectedAgents []futago.FacilityID

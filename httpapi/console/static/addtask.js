@@ -13,28 +13,21 @@
     help: t("Lists and alerts show it under this name."),
   });
 
-  // addNode creates a node under a name that may be any text, and resolves to its ID.
-  async function addNode(name, fallback, fields) {
-    const named = ui.isName(name)
-      ? { id: name }
-      : { id: await ui.freeName(ui.latinSlug(name) || fallback, "nodes", "scopes"), name };
-    await call("POST", "repository/additions", { node: { ...named, platform: "other", ...fields } }).catch((e) => {
-      throw e.status === 412 ? page.fieldError("name", "{} exists already. Choose another name.", name) : e;
-    });
-    return named.id;
-  }
+  // nodeNamed resolves to a new node's ID and name, for a name that may be any text.
+  const nodeNamed = async (name, fallback) =>
+    ui.isName(name) ? { id: name } : { id: await ui.freeName(ui.latinSlug(name) || fallback, "nodes", "scopes"), name };
 
-  // addMonitor gives a new node its check, and resolves to the monitor's name. A refusal also removes the node.
-  async function addMonitor(node, wanted, check) {
-    try {
-      const name = await ui.freeName(wanted, "monitors");
-      await page.create("monitors", "name", { name, on: node, ...check });
-      return name;
-    } catch (e) {
-      if (e.own || e.status < 500) await ui.api("DELETE", `/api/v1/${page.pathOf("nodes", node)}`);
+  // monitorOn resolves to a new monitor of a node, under a free name.
+  const monitorOn = async (on, wanted, check) => ({ name: await ui.freeName(wanted, "monitors"), on, ...check });
+
+  // add creates a node and its monitor, if it has one: both or neither.
+  const add = (node, monitor) =>
+    call("POST", "repository/additions", { node: { platform: "other", ...node }, monitor }).catch((e) => {
+      if (e.status === 412) throw page.fieldError("name", "{} exists already. Choose another name.", node.id);
+      for (const place of [...(e.errors ?? []), ...(e.fields ?? [])])
+        if (/addresses|host_names/.test(place.field)) place.field = "address";
       throw e;
-    }
-  }
+    });
 
   function ping() {
     page.form = buildForm({
@@ -54,15 +47,11 @@
       const { name, address, port } = page.form.read(),
         isName = /[a-z]/i.test(address) && !address.includes(":");
       if (port === 0) throw page.fieldError("port", "Enter a port from 1 to 65535.");
-      const id = await addNode(name, ui.slug(address) || "host", {
-        [isName ? "host_names" : "addresses"]: [address],
-        templates: port ? undefined : { ping: {} },
-      }).catch((e) => {
-        const places = [...(e.errors ?? []), ...(e.fields ?? [])];
-        for (const place of places) if (/addresses|host_names/.test(place.field)) place.field = "address";
-        throw e;
-      });
-      if (port) await addMonitor(id, `${id.slice(0, 50)}-port-${port}`, { tcp: { port }, confirm: 2 });
+      const named = await nodeNamed(name, ui.slug(address) || "host"),
+        { id } = named,
+        node = { ...named, [isName ? "host_names" : "addresses"]: [address] };
+      if (port) await add(node, await monitorOn(id, `${id.slice(0, 50)}-port-${port}`, { tcp: { port }, confirm: 2 }));
+      else await add({ ...node, templates: { ping: {} } });
       await page.done(t("{} is now monitored.", name), nodePage(id));
     });
   }
@@ -102,9 +91,10 @@
     page.show([page.form.element], t("Save"), async () => {
       const { name, cron: schedule, command, grace } = page.form.read(),
         expected = { ...expectation(page.asCron(schedule)), grace };
-      const id = await addNode(name, "cron-job"),
-        monitor = await addMonitor(id, id, { call: expected }),
-        path = page.pathOf("monitors", monitor);
+      const node = await nodeNamed(name, "cron-job"),
+        monitor = await monitorOn(node.id, node.id, { call: expected }),
+        path = page.pathOf("monitors", monitor.name);
+      await add(node, monitor);
       const line = await call("POST", `${path}/url`, {}).then(
         ({ reply }) => crontabLine(reply, expected.cron, command),
         async (e) => page.note("poor", await errorText(e.message)), // the monitor's page can create the URL

@@ -51,9 +51,9 @@
     const latin = text.normalize("NFKD").replace(/\p{M}/gu, "");
     return /^[ -~]+$/.test(latin) ? ui.slug(latin).toLowerCase() : "";
   };
-  const pathOf = (plural, name) => `/api/v1/${plural}/${encodeURIComponent(name)}`;
+  ui.pathOf = (plural, name) => `/api/v1/${plural}/${encodeURIComponent(name)}`;
   const exists = (plural, name) =>
-    ui.api("GET", pathOf(plural, name)).catch((e) => {
+    ui.api("GET", ui.pathOf(plural, name)).catch((e) => {
       if (e.status !== 404) throw e;
     });
   // freeName returns a name that no object of these kinds has, with a number at its end if necessary.
@@ -73,17 +73,8 @@
       : { id: await ui.freeName(ui.latinSlug(text) || "scope", "nodes", "scopes"), name: text };
   };
 
-  // removeOwnCalendar removes the calendar that a weekly silence was stored with, unless something else uses it.
-  ui.removeOwnCalendar = async ({ name, calendar }) => {
-    if (calendar !== name) return;
-    await ui.api("DELETE", pathOf("calendars", name)).catch((e) => {
-      if (![403, 404, 409].includes(e.status)) throw e;
-    });
-  };
   ui.endSilence = async (name) => {
-    const { reply: silence } = await ui.api("GET", pathOf("silences", name));
-    await ui.api("DELETE", pathOf("silences", name));
-    await ui.removeOwnCalendar(silence);
+    await ui.api("DELETE", `${ui.pathOf("silences", name)}?with_calendar=true`);
     return t("Ended the silence {}.", name);
   };
 })();

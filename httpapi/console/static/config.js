@@ -354,18 +354,13 @@
     }
     async function remove() {
       if (plural === "nodes") return (await removeNodes([name])) ? location.assign("/nodes") : page.report();
-      const isUser = plural === "users";
-      const planned = await ui.dryRun(
-          "DELETE",
-          `/api/v1/${pathOf(name)}${isUser ? "?keep_tokens=true" : ""}`,
-          null,
-          unchanged,
-        ),
+      const isUser = plural === "users",
+        path = pathOf(name) + (plural === "silences" ? "?with_calendar=true" : "");
+      const planned = await ui.dryRun("DELETE", `/api/v1/${path}${isUser ? "?keep_tokens=true" : ""}`, null, unchanged),
         ends = isUser ? [] : await ui.allConsequences(planned); // the next question names a user's tokens
       if (!(await ui.confirm(t("Remove {}?", name), [...shared, ...ends]))) return page.report();
-      if (!(await withTokenChoice((query) => call("DELETE", pathOf(name) + query, null, unchanged))))
+      if (!(await withTokenChoice((query) => call("DELETE", path + query, null, unchanged))))
         return page.report();
-      if (plural === "silences") await ui.removeOwnCalendar(initial);
       page.warnings.length = 0;
       await page.done(t("Removed {}.", name), data.home || list);
     }

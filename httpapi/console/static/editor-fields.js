@@ -228,6 +228,11 @@ function jobFields(unit, job, isNew, changed) {
     jobs: ["A net of further jobs", () => []],
   };
   const kind = Object.keys(kinds).find((k) => job[k]) ?? "run";
+  // keptLimits shows the limits that a job of another kind than a command has, as after a change of its kind.
+  const keptLimits = () =>
+    kind !== "run" && (job.timeout || job.at_once)
+      ? [pair(field("timeout", "Timeout of the whole job"), field("at_once", "Nodes at once"))]
+      : [];
   function changeKind(next) {
     delete job[kind];
     job[next] = next === "jobs" ? [] : {};
@@ -401,6 +406,7 @@ function jobFields(unit, job, isNew, changed) {
       ),
     ),
     ...kinds[kind][1](),
+    ...keptLimits(),
     waitsFor(),
     section(
       "Exit codes and retries",

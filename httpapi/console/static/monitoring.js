@@ -2,7 +2,7 @@
 // The actions of the pages of alerts, silences, nodes and monitors. Changes use the REST API.
 (() => {
   const $ = (selector) => document.querySelector(selector);
-  const objectPath = (plural, name) => `/api/v1/${plural}/${encodeURIComponent(name)}`;
+  const { pathOf } = ui;
   const maxNamed = 100; // nodes in one silence or graph
   const maxDescribed = 20; // silences in a question
   const fieldError = (field, message) => Object.assign(new Error(message), { field });
@@ -88,7 +88,7 @@
   showTab();
 
   async function testMonitor(name, node) {
-    const { reply: monitor } = await ui.api("GET", objectPath("monitors", name));
+    const { reply: monitor } = await ui.api("GET", pathOf("monitors", name));
     const { reply } = await ui.api("POST", "/api/v1/monitor-tests", { ...monitor, on: node });
     const items = reply.flatMap((s) => s.items),
       problems = items.filter((i) => i.priority !== "ok" && i.priority !== "not monitored");
@@ -112,13 +112,13 @@
     } while (!inventory && after);
     if (!inventory) throw new Error(t("No check of node {} has found a device to accept.", id));
     const previous = { model: null, serial: null, firmware: null, system_name: null, engine: null, host_key: null };
-    await ui.api("PATCH", objectPath("nodes", id), { inventory: { ...previous, ...inventory } });
+    await ui.api("PATCH", pathOf("nodes", id), { inventory: { ...previous, ...inventory } });
     ui.toast(t("Accepted the device as node {}.", id));
   }
   // useAddress replaces a node's first address, which its network checks use.
   async function useAddress(id, address) {
-    const { reply: node } = await ui.api("GET", objectPath("nodes", id));
-    await ui.api("PATCH", objectPath("nodes", id), { addresses: [address, ...node.addresses.slice(1)] });
+    const { reply: node } = await ui.api("GET", pathOf("nodes", id));
+    await ui.api("PATCH", pathOf("nodes", id), { addresses: [address, ...node.addresses.slice(1)] });
     ui.toast(t("Node {} now has the address {}.", id, address));
   }
   document.addEventListener("click", async ({ target }) => {
@@ -171,7 +171,7 @@
     const end = closes > opens ? closes : closes.replace(/^\d+/, (hour) => Number(hour) + 24),
       time_zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
     const description = `${ticked.map((box) => box.parentNode.textContent.trim()).join(", ")} ${opens}–${closes} (${time_zone})`;
-    return { description, time_zone, rules: [{ days: ticked.map((box) => box.value), hours: [`${opens}-${end}`] }] };
+    return { description, time_zone, days: ticked.map((box) => box.value).join(), hours: `${opens}-${end}` };
   }
   // selection has the nodes that were selected in their list, if they are too many for the form's field.
   const selection = new URLSearchParams(location.search).has("selection")
@@ -195,32 +195,24 @@
     const body = { name, ...selector, comment: f.comment.value, from: f.from.value.trim() ? from : undefined, until };
     const send = (how) =>
       ui.temporarily(body, (s) =>
-        selection ? how("POST", "/api/v1/silences", divide(s)) : how("PUT", objectPath("silences", name), s, isNew),
+        selection ? how("POST", "/api/v1/silences", divide(s)) : how("PUT", pathOf("silences", name), s, isNew),
       );
     return { send, said: silencedFor(from, until) };
   }
-  // A weekly silence needs a calendar of its name, which its dry run assumes.
+  // A weekly silence has a calendar of its name, which the same request stores.
   function draftWeekly(f, selector) {
     const name = `weekly-${suffix}`,
-      calendar = { name, ...weeklyCalendar(f) },
-      comment = [calendar.description, f.comment.value].filter(Boolean).join(": ");
+      { description, ...times } = weeklyCalendar(f),
+      comment = [description, f.comment.value].filter(Boolean).join(": ");
     const body = { name, ...selector, comment, calendar: name },
-      path = objectPath("silences", name);
-    async function send(how) {
-      if (how === ui.dryRun) return how("PUT", `${path}?assume=calendar:${name}`, body, isNew);
-      await ui.api("PUT", objectPath("calendars", name), calendar);
-      return how("PUT", path, body, isNew).catch(async (e) => {
-        await ui.removeOwnCalendar(body);
-        throw e;
-      });
-    }
-    return { send, said: t("Silenced every week: {}.", calendar.description) };
+      path = `${pathOf("silences", name)}?${new URLSearchParams(times)}`;
+    return { send: (how) => how("PUT", path, body, isNew), said: t("Silenced every week: {}.", description) };
   }
   // edited is the stored silence that the form changes, with its revision and the fields as they were filled in.
   let edited;
   async function editSilence(name) {
     const f = silence.elements,
-      { reply: stored, etag } = await ui.api("GET", objectPath("silences", name));
+      { reply: stored, etag } = await ui.api("GET", pathOf("silences", name));
     const shown = {
       on: stored.on?.join(", ") ?? "",
       name: stored.alerts?.join(", ") ?? "",
@@ -250,7 +242,7 @@
     };
     const changes = Object.entries(fields).filter(([field]) => f[field].value !== shown[field]),
       patch = Object.assign({}, ...changes.map(([, change]) => change));
-    const send = (how) => how("PATCH", objectPath("silences", stored.name), patch, { "If-Match": etag });
+    const send = (how) => how("PATCH", pathOf("silences", stored.name), patch, { "If-Match": etag });
     return { send, said: silencedFor(from, until) };
   }
 
@@ -370,11 +362,10 @@
     if (!(await ui.confirm(t("End the selected silences ({})?", names.length), lines))) return;
     const most = 1000; // of one request
     for (let i = 0; i < names.length; i += most) {
-      await ui.api("POST", "/api/v1/silences/removals", names.slice(i, i + most)).catch((e) => {
+      await ui.api("POST", "/api/v1/silences/removals?with_calendar=true", names.slice(i, i + most)).catch((e) => {
         throw i ? new Error(`${t("Silences ended: {}", i)} / ${names.length}. ${e.message}`) : e;
       });
     }
-    for (const ended of chosen) await ui.removeOwnCalendar(ended);
     done(t("Silences ended: {}", names.length));
   });
 
@@ -429,7 +420,7 @@
     const typed = f.scope.value.trim(),
       { id, name } = await ui.scopeNamed(typed),
       ids = await selected(nodes);
-    const result = await ui.api("PATCH", `${objectPath("scopes", id)}?create=true`, { name, add_nodes: ids });
+    const result = await ui.api("PATCH", `${pathOf("scopes", id)}?create=true`, { name, add_nodes: ids });
     const joined = result.reply.differences?.find((d) => d.id === id)?.fields?.find((x) => x.field === "nodes")?.new;
     done(
       ui.outcome(result, joined ? t("Nodes added to {}: {}", typed, joined.split(" ").length) : t("Saved {}.", typed)),
@@ -438,7 +429,7 @@
 
   ui.submits($("#from-scope form"), async (f) => {
     const id = f.scope.value.trim(),
-      path = objectPath("scopes", id),
+      path = pathOf("scopes", id),
       ids = new Set(await selected(nodes));
     const members = ((await ui.api("GET", path)).reply.nodes ?? []).filter((node) => ids.has(node));
     if (!members.length)

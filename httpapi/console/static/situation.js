@@ -5,7 +5,7 @@
   ui.listed = (names) =>
     names.slice(0, maxListed).join(", ") + (names.length > maxListed ? `, … (${names.length})` : "");
 
-  const pathOf = (plural, name) => `/api/v1/${plural}/${encodeURIComponent(name)}`;
+  const { pathOf } = ui;
 
   async function endSilence(name, { also, recurs }) {
     const others = [

@@ -111,8 +111,8 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 		catalog.Now = e.Now()
 		p.batch, out, err = catalog.Plan(ctx, k, c)
 		p.notes, p.removal = append(kept.Warnings, out.Notes...), c.Remove != ""
-		for _, t := range request.RemovedToo {
-			p.batch.Writes = append(p.batch.Writes, record.Doc{Class: t.Class, Name: t.Name})
+		if err == nil {
+			err = e.planRemovedToo(ctx, &p)
 		}
 		if err == nil && len(kept.Monitors)+len(kept.Removals) > 0 {
 			err = e.addDisplaced(ctx, &p, &kept)
