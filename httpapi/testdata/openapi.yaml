@@ -9741,6 +9741,9 @@ components:
         expects_agent:
           description: Its agent is about to be installed, so give no warning about that.
           type: boolean
+        monitor:
+          $ref: "#/components/schemas/MonitoringMonitor"
+          description: A new monitor to create with it.
         node:
           $ref: "#/components/schemas/NodeView"
         silence:
@@ -34157,7 +34160,7 @@ paths:
       x-futago-role: operator
   /api/v1/repository/additions:
     post:
-      description: "Creates the node, those of its scopes that do not exist, and the silence: all or none. If the node exists, the response is 412. Requires the role operator."
+      description: "Creates the node, those of its scopes that do not exist, the silence and the monitor: all or none. If the node exists, the response is 412. Requires the role operator."
       operationId: add-node
       parameters:
         - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
@@ -39889,6 +39892,13 @@ paths:
             items:
               type: string
             type: array
+        - description: Also remove each silence's calendar, if that has the same name and nothing else uses it.
+          explode: false
+          in: query
+          name: with_calendar
+          schema:
+            description: Also remove each silence's calendar, if that has the same name and nothing else uses it.
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -39972,6 +39982,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: Also remove the silence's calendar, if that has the same name and nothing else uses it.
+          in: query
+          name: with_calendar
+          schema:
+            type: boolean
         - description: Any text of up to 255 bytes that names this change. Repeating the request with the same key takes effect at most once. Once it has, the key is refused for any other request of this caller. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -40136,6 +40151,21 @@ paths:
           name: create
           schema:
             type: boolean
+        - description: Also set a calendar that is open on these days, such as sat,sun. It has the silence's name, and so must the field calendar. Both are stored, or neither.
+          in: query
+          name: days
+          schema:
+            type: string
+        - description: The hours of that calendar, such as 02:00-04:00.
+          in: query
+          name: hours
+          schema:
+            type: string
+        - description: The time zone of that calendar.
+          in: query
+          name: time_zone
+          schema:
+            type: string
         - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
@@ -40261,6 +40291,21 @@ paths:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Also set a calendar that is open on these days, such as sat,sun. It has the silence's name, and so must the field calendar. Both are stored, or neither.
+          in: query
+          name: days
+          schema:
+            type: string
+        - description: The hours of that calendar, such as 02:00-04:00.
+          in: query
+          name: hours
+          schema:
+            type: string
+        - description: The time zone of that calendar.
+          in: query
+          name: time_zone
+          schema:
             type: string
         - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query

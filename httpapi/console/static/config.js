@@ -359,8 +359,7 @@
       const planned = await ui.dryRun("DELETE", `/api/v1/${path}${isUser ? "?keep_tokens=true" : ""}`, null, unchanged),
         ends = isUser ? [] : await ui.allConsequences(planned); // the next question names a user's tokens
       if (!(await ui.confirm(t("Remove {}?", name), [...shared, ...ends]))) return page.report();
-      if (!(await withTokenChoice((query) => call("DELETE", path + query, null, unchanged))))
-        return page.report();
+      if (!(await withTokenChoice((query) => call("DELETE", path + query, null, unchanged)))) return page.report();
       page.warnings.length = 0;
       await page.done(t("Removed {}.", name), data.home || list);
     }
