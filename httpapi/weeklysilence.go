@@ -88,7 +88,7 @@ func refuseOtherCalendar(ctx context.Context, objects service.Objects, name stri
 	}
 	own, err := ownCalendar(ctx, objects, name)
 	if err == nil && own == nil {
-		return futago.Errorf(futago.CodeConflict, "calendar %q exists already", name).WithAction("give the silence another name")
+		return futago.Errorf(futago.CodeConflict, "calendar %q exists already", name).WithAction("choose another name")
 	}
 	return err
 }

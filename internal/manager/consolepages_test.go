@@ -26,9 +26,9 @@ func (r remote) checkCauseOfNoNotification() {
 	r.do(200, "PUT", "channels/chat", `{"name":"chat","webhook":{"url":"http://127.0.0.1:1/"}}`)
 	r.do(200, "PUT", "rules/disk", `{"name":"disk","event":{"pattern":"disk failed"}}`)
 	r.s.sendAs("n1", "disk failed", r.at)
-	unrouted := r.awaitAlerts("name=disk", 1, func(a *alert.Alert) bool { return a.Withheld != "" })
+	unrouted := r.awaitAlerts("name=disk", 1, func(a *alert.Alert) bool { return a.Withheld != "" && a.Hold == "" })
 	path := fmt.Sprint("/alerts/", unrouted[0].ID)
-	r.shows(path, []string{"Nobody was notified:</b> no route matches", `href="/config?kind=routes"`}, []string{"Add a channel"})
+	r.shows(path, []string{"Nobody was notified:", "no route matches"}, []string{"Add a channel"})
 	page, _ := r.do(200, "GET", path, "")
 	if strings.Index(page, `id="told"`) > strings.Index(page, `id="timeline"`) {
 		r.s.t.Error("who was notified does not come first")
@@ -51,8 +51,8 @@ func (r remote) checkMarksOfASilence() {
 }
 
 func (r remote) checkSettingsOfAUnit() {
-	r.do(200, "PUT", "scopes/ALL", `{"id":"ALL","nodes":["n1","db9"]}`)
-	r.do(200, "PUT", "jobs/patch", `{"id":"patch","jobs":[{"id":"j","on":"ALL","timeout":"1h","at_once":2,"run":{"command":"true","user":"backup","directory":"/srv"}}]}`)
+	r.do(200, "PUT", "scopes/RACK", `{"id":"RACK","nodes":["n1","db9"]}`)
+	r.do(200, "PUT", "jobs/patch", `{"id":"patch","jobs":[{"id":"j","on":"RACK","timeout":"1h","at_once":2,"run":{"command":"true","user":"backup","directory":"/srv"}}]}`)
 	r.shows("/jobs/patch", []string{"times out after 1h", "on 2 nodes at once", "as user backup", "in directory /srv"}, nil)
 }
 

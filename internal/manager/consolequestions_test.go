@@ -87,5 +87,6 @@ func (c *consoleSite) askInJapanese() {
 			c.t.Errorf("the question has a sentence in English: %s", line)
 		}
 	}
+	c.See("#confirm li", "sw1 の")
 	c.Inspect("ja-remove-node")
 }

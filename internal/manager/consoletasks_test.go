@@ -38,7 +38,7 @@ func (c *consoleSite) changeAJobToHTTP() {
 
 func (c *consoleSite) chooseAShortMonth() {
 	c.Open(c.base + "/schedule/edit?unit=call")
-	c.See("[name=save]:enabled", "")
+	c.See("#save:enabled", "")
 	c.See(`a[href="/config?kind=calendars&new"]`, "Create a calendar")
 	c.Choose("[name=preset]", "monthly")
 	c.Fill("[name=day]", "31")

@@ -15,7 +15,8 @@
       notes: await Promise.all(others.map((text) => errorText(text))),
     };
   };
-  const capitalised = (text) => text[0].toUpperCase() + text.slice(1);
+  // A Japanese sentence may begin with a name, which must stay as it is.
+  const capitalised = (text) => (document.documentElement.lang === "en" ? text[0].toUpperCase() + text.slice(1) : text);
   ui.allConsequences = async (report) => Object.values(await ui.consequences(report)).flat();
 
   // countChanged counts the objects of a kind in a report. That of a repeated request lists none, so its dry run counts.

@@ -225,6 +225,23 @@ func TestTranslatedSentences(t *testing.T) {
 	}
 }
 
+func TestEffectsOfARemovalAreTranslated(t *testing.T) {
+	for _, english := range []string{
+		`this removes node "db1" from silence "rack" (on)`,
+		`this disables trigger "night", which uses calendar "office"`,
+		`this removes monitor "port", which uses node "db1"`,
+		`this breaks route "ops", which still uses channel "chat" (channels)`,
+		`this leaves route "ops" without any alert that matches "db-*" (alerts)`,
+		`this leaves scope "LAN" without nodes for monitor "port" and an entry in except of monitor "ping"`,
+		`this takes nodes "a" and "b" out of scope "LAN", so monitor "port" no longer applies there`,
+	} {
+		got := Sentence(english)
+		if regexp.MustCompile(`\b(this|node|scope|monitor|route|and|entry)\b`).MatchString(got) {
+			t.Errorf("%s becomes %s", english, got)
+		}
+	}
+}
+
 func TestForeignTextStaysVerbatim(t *testing.T) {
 	const foreign = "manager b is the standby; try again"
 	for own, want := range map[string]string{
