@@ -199,7 +199,7 @@ func (c *cluster) floodAlerts(tb testing.TB) {
 	c.awaitAlert(tb, "too-many-alerts", "prometheus has the most")
 }
 
-// listAlerts has twenty clients ask for all alerts at once. Those that find no memory get 503.
+// listAlerts has twenty clients ask for all alerts at once. They have one source, so they take turns.
 func (c *cluster) listAlerts(tb testing.TB) {
 	tb.Helper()
 	var clients sync.WaitGroup
@@ -208,9 +208,12 @@ func (c *cluster) listAlerts(tb testing.TB) {
 		clients.Go(func() {
 			var list []struct{}
 			err := c.Get(tb.Context(), "/api/v2/alerts", nil, &list)
-			if err == nil && len(list) > 10_000 {
+			switch {
+			case err == nil && len(list) > 10_000:
 				served.Add(1)
-			} else if !strings.HasPrefix(fmt.Sprint(err), "503 ") { // an error of this API has no code
+			case strings.HasPrefix(fmt.Sprint(err), "503 "): // an error of this API has no code
+				tier.Latef(tb, "a list did not get its turn: %v", err)
+			default:
 				tb.Errorf("got %d alerts, %v", len(list), err)
 			}
 		})
