@@ -20,12 +20,18 @@
   // monitorOn resolves to a new monitor of a node, under a free name.
   const monitorOn = async (on, wanted, check) => ({ name: await ui.freeName(wanted, "monitors"), on, ...check });
 
+  // formField returns the form's field for one of the request.
+  function formField(path) {
+    if (/addresses|host_names/.test(path)) return "address";
+    const ofCheck = /\b(?:call|tcp)\.(\w+)$/.exec(path)?.[1];
+    return ofCheck === "period" ? "cron" : (ofCheck ?? path);
+  }
+
   // add creates a node and its monitor, if it has one: both or neither.
   const add = (node, monitor) =>
     call("POST", "repository/additions", { node: { platform: "other", ...node }, monitor }).catch((e) => {
       if (e.status === 412) throw page.fieldError("name", "{} exists already. Choose another name.", node.id);
-      for (const place of [...(e.errors ?? []), ...(e.fields ?? [])])
-        if (/addresses|host_names/.test(place.field)) place.field = "address";
+      for (const place of [...(e.errors ?? []), ...(e.fields ?? [])]) place.field = formField(place.field);
       throw e;
     });
 
