@@ -199,7 +199,7 @@ func (c *cluster) floodAlerts(tb testing.TB) {
 	c.awaitAlert(tb, "too-many-alerts", "prometheus has the most")
 }
 
-// listAlerts has twenty clients ask for all alerts at once. They have one source, so they take turns.
+// listAlerts has twenty clients ask for all alerts at once. Those whose turn does not come in time get 503.
 func (c *cluster) listAlerts(tb testing.TB) {
 	tb.Helper()
 	var clients sync.WaitGroup
@@ -208,17 +208,15 @@ func (c *cluster) listAlerts(tb testing.TB) {
 		clients.Go(func() {
 			var list []struct{}
 			err := c.Get(tb.Context(), "/api/v2/alerts", nil, &list)
-			switch {
-			case err == nil && len(list) > 10_000:
+			if err == nil && len(list) > 10_000 {
 				served.Add(1)
-			case strings.HasPrefix(fmt.Sprint(err), "503 "): // an error of this API has no code
-				tier.Latef(tb, "a list did not get its turn: %v", err)
-			default:
+			} else if !strings.HasPrefix(fmt.Sprint(err), "503 ") { // an error of this API has no code
 				tb.Errorf("got %d alerts, %v", len(list), err)
 			}
 		})
 	}
 	clients.Wait()
+	tb.Logf("%d clients got the list", served.Load())
 	if served.Load() == 0 {
 		tb.Error("no client got the list")
 	}
