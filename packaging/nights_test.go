@@ -118,7 +118,7 @@ const breakNight = `
 `
 
 // TestWeekOfNights plays at once the routine work of a week's nights, which must send no message. Then each of
-// those nights has a real fault. It takes about twelve minutes.
+// those nights has a real fault. It takes about fourteen minutes.
 func TestWeekOfNights(t *testing.T) {
 	t.Parallel()
 	const allowance = 5 * time.Minute
