@@ -111,7 +111,7 @@ func TestSimAgentGetsOnlyItsOwnAccounts(t *testing.T) {
 		doc, err := json.Marshal(plan)
 		s.Must(err)
 		plan.Relayed = slices.DeleteFunc(plan.Relayed, func(a monitoring.Assignment) bool { return a.Request != "" }) // a new password is tried at once
-		if got := slices.Compact(regexp.MustCompile(`pw-\w+`).FindAllString(string(doc), -1)); len(plan.Relayed) != 6 || !slices.Equal(got, []string{"pw-own"}) {
+		if got := slices.Compact(regexp.MustCompile(`pw-\w+`).FindAllString(string(doc), -1)); len(plan.Relayed) != 7 || !slices.Equal(got, []string{"pw-own"}) {
 			t.Errorf("%d checks have the passwords %q", len(plan.Relayed), got)
 		}
 		if monitoring.Address(&plan.Relayed[1].Target.Node) != "127.0.0.1" || plan.Relayed[1].Unit != "db.service" {
