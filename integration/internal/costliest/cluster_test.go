@@ -255,23 +255,21 @@ func (c *cluster) probe(t *testing.T) time.Duration {
 	return time.Since(begin)
 }
 
-// awaitMail waits for as long as other mails keep arriving, because a full outbox has a thousand before it.
 func (c *cluster) awaitMail(t *testing.T, word string) {
 	t.Helper()
-	read, found := map[string]bool{}, false
-	for !found {
-		await(t, "the mail for "+word, func() (hasNew bool) {
-			mails, _ := filepath.Glob(filepath.Join(c.dir, "mailbox", "*"))
-			for _, name := range mails {
-				if read[name] {
-					continue
-				}
-				text, _ := os.ReadFile(name) // it is empty until it is written
-				read[name] = len(text) > 0
-				hasNew = hasNew || read[name]
-				found = found || strings.Contains(string(text), word)
+	read := map[string]bool{}
+	await(t, "the mail for "+word, func() bool {
+		mails, _ := filepath.Glob(filepath.Join(c.dir, "mailbox", "*"))
+		for _, name := range mails {
+			if read[name] {
+				continue
 			}
-			return hasNew
-		})
-	}
+			text, _ := os.ReadFile(name) // it is empty until it is written
+			read[name] = len(text) > 0
+			if strings.Contains(string(text), word) {
+				return true
+			}
+		}
+		return false
+	})
 }
