@@ -1,6 +1,7 @@
 package task
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/tls"
@@ -25,8 +26,8 @@ const callTimeout = 30 * time.Second
 // ErrOutcomeUnknown marks a request that the server may have carried out, and that is not safe to repeat.
 var ErrOutcomeUnknown = errors.New("the request was sent, and may have taken effect")
 
-// call makes a request: its value is the status of the answer. Redirects are followed, and
-// proxies are those of the environment.
+// call makes a request: its value is the status of the answer, or of a redirect to a sign-in page.
+// Redirects are followed, and proxies are those of the environment.
 func call(ctx context.Context, o *futago.JobHTTP, e Env) (int, error) {
 	within := cmp.Or(o.Timeout.D(), callTimeout)
 	ctx, cancel := context.WithTimeoutCause(ctx, within, errLate)
@@ -53,7 +54,14 @@ func call(ctx context.Context, o *futago.JobHTTP, e Env) (int, error) {
 		defer res.Body.Close()
 		// The rest of the URL may be a secret, and many may read this.
 		fmt.Fprintf(e.Stderr, "%s %s://%s: %s\n", res.Request.Method, res.Request.URL.Scheme, res.Request.URL.Host, res.Status)
-		if _, err = io.Copy(e.Stdout, res.Body); err == nil {
+		var start bytes.Buffer
+		_, err = io.Copy(e.Stdout, io.MultiReader(io.TeeReader(io.LimitReader(res.Body, maxPageStart), &start), res.Body))
+		if isSignInPage(req, res, start.Bytes()) {
+			redirect := res.Request.Response
+			fmt.Fprintf(e.Stderr, "That is a sign-in page, to which the request was redirected with %s. Check the job's credentials.\n", redirect.Status)
+			return redirect.StatusCode, nil
+		}
+		if err == nil {
 			return res.StatusCode, nil
 		}
 		isRejected = res.StatusCode >= http.StatusBadRequest

@@ -112,3 +112,43 @@ func TestCall_UnknownOutcome(t *testing.T) {
 		}
 	}
 }
+
+func TestCall_SignInPage(t *testing.T) {
+	const form = `<html><form><input name="p" type="password"></form></html>`
+	pages := map[string]string{
+		"/session/new":      form,
+		"/en/":              form,
+		"/login":            form,
+		"/oauth2/authorize": `<!DOCTYPE html><script src="app.js"></script>`,
+		"/result":           "<html>Done</html>",
+		"/auth/export.csv":  "a,b",
+	}
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch to := r.URL.Query().Get("to"); {
+		case to == "":
+			_, _ = io.WriteString(w, pages[r.URL.Path])
+		case r.Method == http.MethodPost:
+			http.Redirect(w, r, to, http.StatusSeeOther)
+		default:
+			http.Redirect(w, r, to, http.StatusFound)
+		}
+	}))
+	t.Cleanup(web.Close)
+	for request, want := range map[string]int{
+		"GET /work?to=/session/new":      302,
+		"POST /work?to=/login":           303,
+		"GET /work?to=/oauth2/authorize": 302,
+		"GET /?to=/login":                302,
+		"POST /work?to=/result":          200,
+		"GET /work?to=/auth/export.csv":  200,
+		"GET /?to=/en/":                  200,
+		"GET /login":                     200,
+	} {
+		method, path, _ := strings.Cut(request, " ")
+		var notes bytes.Buffer
+		value, err := call(t.Context(), &futago.JobHTTP{URL: web.URL + path, Method: method}, Env{Stdout: io.Discard, Stderr: &notes})
+		if value != want || err != nil || strings.Contains(notes.String(), "sign-in page") == (want == 200) {
+			t.Errorf("%s: %d, %v, %s", request, value, err, &notes)
+		}
+	}
+}

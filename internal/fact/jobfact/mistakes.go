@@ -17,6 +17,9 @@ var (
 	UnexpandedPath = declare("unexpanded-path", "job name",
 		"job {job}: $ and ~ are not expanded in env; list all directories of {name}, or export it in the command",
 		"ジョブ {job}: env の $ と ~ は展開されません。{name} のディレクトリをすべて列挙するか、コマンド内で export してください")
+	BrokenPipe = declare("broken-pipe", "job command instead endless",
+		"[job {job}: ]a pipeline counts as failed if its reader exits before its writer; write `{instead}` for `{command}`[, or `{endless}` for a writer that never ends]",
+		"[ジョブ {job}: ]読み手が書き手より先に終了するパイプラインは失敗とみなされます。`{command}` の代わりに `{instead}` と記述してください[（書き手が終了しない場合は、書き手を `{endless}` と記述します）]")
 	ScheduleLacksZone = declare("schedule-lacks-zone", "unit zone site",
 		"unit {unit} is in {zone}, and the schedule would be in {site}; write time_zone: {zone} in the schedule, or {site} if you mean that",
 		"ユニット {unit} のタイムゾーンは {zone} ですが、スケジュールは {site} になります。スケジュールに time_zone: {zone}（意図どおりなら {site}）を記述してください")

@@ -1,6 +1,7 @@
 package jobtext
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,11 +11,12 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/run/runshell"
 	"github.com/futago/futago/internal/text/lazy"
 )
 
-// Mistakes returns the texts and conditions of a unit that cannot do what they seem to. onWindows reports whether all nodes of a place run Windows.
-func Mistakes(u *futago.JobUnit, onWindows func(on string) bool) (list []*futago.Fact) {
+// Mistakes returns the texts and conditions of a unit that cannot do what they seem to. lacksShell reports whether no node of a place has a Unix shell.
+func Mistakes(u *futago.JobUnit, lacksShell func(on string) bool) (list []*futago.Fact) {
 	for _, v := range u.Variables {
 		if v.Value == nil || v.Type == futago.JobTypeSecret {
 			continue
@@ -38,19 +40,23 @@ func Mistakes(u *futago.JobUnit, onWindows func(on string) bool) (list []*futago
 				list = append(list, jobfact.VariableInScript.New(j.ID, name, fmt.Sprintf(`env: {%s: "{{%s}}"}`, own, name)))
 			}
 		}
-		if !onWindows(j.On) {
-			list = append(list, unexpandedPaths(j)...)
+		if lacksShell(j.On) {
+			return false
+		}
+		list = append(list, unexpandedPaths(j)...)
+		if j.Run.IsStrict() && runshell.GetsPipefail(j.Run) {
+			list = append(list, BrokenPipes(j.ID, cmp.Or(j.Run.Script, j.Run.Command))...)
 		}
 		return false
 	})
 	return list
 }
 
-// OnWindows returns the test for [Mistakes].
-func OnWindows(nodes *node.Index) func(on string) bool {
+// LacksShell returns the test for [Mistakes].
+func LacksShell(nodes *node.Index) func(on string) bool {
 	return func(on string) bool {
 		members := nodes.Members(futago.FacilityID(on))
-		return len(members) > 0 && !slices.ContainsFunc(members, func(n *futago.Node) bool { return n.Platform != futago.PlatformWindows })
+		return len(members) > 0 && !slices.ContainsFunc(members, func(n *futago.Node) bool { return runshell.HasShell(n.Platform) })
 	}
 }
 

@@ -12,6 +12,11 @@ func TestMistakes(t *testing.T) {
 	for run, refused := range map[string]bool{
 		`{command: x, env: {PATH: '/opt/bin:$PATH'}}`:      true,
 		`{command: x, directory: '~/app'}`:                 true,
+		`{command: 'ls | head'}`:                           true,
+		`{script: 'ls | grep -q x', shell: bash}`:          true,
+		`{command: 'ls | head', strict: false}`:            false,
+		`{script: "#!/bin/sh\nls | head"}`:                 false,
+		`{script: 'ls | head', shell: bash -u}`:            false,
 		`{script: 'echo {{DAY}}'}`:                         true,
 		`{script: 'echo {{DAY}}', env: {DAY: '{{DAY}}'}}`:  false,
 		`{script: 'docker ps --format "{{.Names}}"'}`:      false,

@@ -43,7 +43,7 @@ func jobMistakes(ctx context.Context, r *task.Replica) (facts []*futago.Fact, _ 
 	byID := map[futago.JobID]futago.JobUnit{}
 	for _, u := range units {
 		byID[u.ID] = u
-		add(kinds.JobUnits.Info, string(u.ID), jobtext.Mistakes(&u, jobtext.OnWindows(r.Machine.Index())))
+		add(kinds.JobUnits.Info, string(u.ID), jobtext.Mistakes(&u, jobtext.LacksShell(r.Machine.Index())))
 	}
 	for _, t := range triggers {
 		if t.Schedule == nil {

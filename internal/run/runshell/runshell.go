@@ -22,13 +22,25 @@ func IsBourne(interpreter string) bool {
 }
 
 // Affects reports whether [futago.RunOrder.Strict] changes how a job's command is run on some platform.
-func Affects(c *futago.JobCommand) bool {
-	o := futago.RunOrder{Command: c.Command, Script: c.Script, Shell: c.Shell}
+func Affects(c *futago.JobCommand) bool { return GetsPipefail(c) || isPlainPowerShell(orderOf(c)) }
+
+// GetsPipefail reports whether [futago.RunOrder.Strict] gives a job's command pipefail on a platform that has a shell.
+func GetsPipefail(c *futago.JobCommand) bool {
+	_, bourne := bourneShell(orderOf(c))
+	return bourne
+}
+
+// HasShell reports whether a Unix shell runs the commands of a platform.
+func HasShell(platform futago.Platform) bool {
+	return platform != futago.PlatformWindows && platform != futago.PlatformNetwork
+}
+
+func orderOf(c *futago.JobCommand) *futago.RunOrder {
+	o := &futago.RunOrder{Command: c.Command, Script: c.Script, Shell: c.Shell}
 	if c.Script != "" && c.Shell != "" {
 		o.Command = c.Shell
 	}
-	_, bourne := bourneShell(&o)
-	return bourne || isPlainPowerShell(&o)
+	return o
 }
 
 // Apply moves an order's Shell and Strict into its commands.
@@ -38,7 +50,7 @@ func Apply(o *futago.RunOrder, platform futago.Platform) {
 	switch {
 	case strict && platform == futago.PlatformWindows && isPlainPowerShell(o):
 		o.Command = strictPowerShell(o.Command)
-	case strict && bourne && platform != futago.PlatformWindows && platform != futago.PlatformNetwork:
+	case strict && bourne && HasShell(platform):
 		o.Command = strictCommand(shell, o)
 	case o.Shell != "" && o.Script == "":
 		o.Command = unixscript.Through("exec "+o.Shell, o.Command)

@@ -56,7 +56,7 @@ func (s Service) checkMistakes(ctx context.Context, u futago.JobUnit) (warnings 
 	}
 	of := func(u futago.JobUnit) []*futago.Fact {
 		w.units = []futago.JobUnit{u}
-		list := jobtext.Mistakes(&u, jobtext.OnWindows(w.nodes))
+		list := jobtext.Mistakes(&u, jobtext.LacksShell(w.nodes))
 		for _, t := range triggers {
 			for _, f := range w.mistakes(t, s.Env.Now()) {
 				list = append(list, jobfact.Mistake.New(kinds.Triggers.Name, t.Name, f))

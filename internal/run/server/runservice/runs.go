@@ -6,12 +6,15 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/jobtext"
 	"github.com/futago/futago/internal/job/server/jobservice"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/run/runshell"
 	"github.com/futago/futago/internal/run/server/agents"
 	"github.com/futago/futago/internal/run/server/runsecrets"
 	"github.com/futago/futago/internal/site/service"
@@ -52,6 +55,11 @@ func (s Service) OrderRuns(ctx context.Context, a service.Actor, b futago.RunBat
 	b.StartBefore = b.StartBefore.UTC()
 	namesNoShell := b.Order.Command == "" || b.Order.Command == wincmd.PowerShell
 	b.Order.Strict = b.Order.Script != "" && namesNoShell && replica.Machine.Version() >= clusterversion.V9
+	if b.Order.Strict && runshell.GetsPipefail(&futago.JobCommand{Command: b.Order.Command, Script: b.Order.Script}) {
+		if broken := jobtext.BrokenPipes("", b.Order.Script); broken != nil {
+			return o, futago.Errorf(futago.CodeInvalid, "%s", fact.Text(broken[0]))
+		}
+	}
 	return service.OrderedRuns{Runs: len(nodes), Unmanaged: unmanaged}, s.Propose(ctx, &command.OrderRuns{Batch: b, Nodes: nodes}, a)
 }
 
