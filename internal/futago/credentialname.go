@@ -21,12 +21,14 @@ var (
 		`(api|access|secret|private|auth|app|application|routing|subscription|license|integration|service|encryption|signing|master|account|storage)key)\d?$`)
 	// shortEnd matches names such as DB_PWD, SSHPASS and REDISCLI_AUTH, with _ between their words.
 	shortEnd = lazyPattern(`(_(pass|pwd|pw|auth|credentials?)|(ssh|pg|db|sql|ftp|smtp|mail|ldap|admin|root|user|key|store)(pass|pwd))\d?$`)
+	// community matches the names of an SNMP community, and not those of BGP or of a product's edition.
+	community = lazyPattern(`snmp\w*community|^((ro|rw|read|write|trap)_?)?community(_string)?$`)
 
 	switchWord   = lazyPattern(`(?i)^(true|false|none|null|auto|always|never|enabled|disabled|required|optional)$`)
 	loginInValue = lazyPattern(`(?i)://[\w.%+-]*:[^@/\s{$]{4,}@|(^|[;\s?&])(password|pwd)=[^;\s{$]{4}`)
 
 	// credentialStems spare most names the patterns. A name with % is escaped.
-	credentialStems = strings.Fields("pass secret token auth cookie key pw credential %")
+	credentialStems = strings.Fields("pass secret token auth cookie key pw credential community %")
 
 	// credentialProperties end the name of something about a credential, such as PASSWORD_FILE or token_type.
 	credentialProperties = strings.Fields("file path dir url uri endpoint name id type ttl length size count expiry expires lifetime timeout " +
@@ -58,7 +60,8 @@ func IsCredentialName(name string) bool {
 			return true
 		}
 	}
-	return shortEnd().MatchString(strings.Join(list, "_"))
+	joined := strings.Join(list, "_")
+	return shortEnd().MatchString(joined) || community().MatchString(joined)
 }
 
 func lazyPattern(pattern string) func() *regexp.Regexp {

@@ -199,6 +199,10 @@ func TestMonitors_Agent(t *testing.T) {
 	if fact.Find(lost.Fact, alertfact.AgentStopped) == nil {
 		t.Errorf("the alert does not say that the agent was stopped: %s", lost.Message)
 	}
+	outbox, err := os.Stat(filepath.Join(cfg.DataDir, "monitors.db"))
+	if err != nil || outbox.Mode().Perm() != 0o600 {
+		t.Errorf("others can read the secrets of the agent's checks: %v, %v", outbox, err)
+	}
 	s.must(os.WriteFile(filepath.Join(cfg.DataDir, "monitors.db"), []byte(strings.Repeat("x", 1<<16)), 0o600))
 	write("marker", "")
 	start()

@@ -48,7 +48,7 @@ import (
 
 // planted has a secret in each field that can hold one: $S is a new secret, and $KEY a private
 // key. $ECHO is a server that refuses each request by quoting it. A leading ! expects a refusal.
-const planted = `nodes/p1 {"id":"p1","variables":{"db_password":"$S"},"platform":"other","addresses":["127.0.0.1"],"snmp":{"port":$PORT,"community":"$S"},"ssh":{"user":"u","password":"$S","private_key":"$KEY","passphrase":"$S"},"winrm":{"port":$PORT,"user":"u","password":"$S"}}
+const planted = `nodes/p1 {"id":"p1","variables":{"db_password":"$S","SNMP_COMMUNITY":"$S"},"platform":"other","addresses":["127.0.0.1"],"snmp":{"port":$PORT,"community":"$S"},"ssh":{"user":"u","password":"$S","private_key":"$KEY","passphrase":"$S"},"winrm":{"port":$PORT,"user":"u","password":"$S"}}
 nodes/p2 {"id":"p2","platform":"other","snmp":{"version":"3","user":{"name":"u","auth":"SHA","auth_pass":"$S","priv":"AES","priv_pass":"$S"}}}
 settings/intake {$INTAKE,"snmp_users":[{"name":"u","auth":"SHA","auth_pass":"$S","priv":"AES","priv_pass":"$S"}]}
 directories/d {"name":"d","urls":["ldaps://$ECHO"],"bind_dn":"cn=a","bind_password":"$S","base_dn":"dc=a","groups":[{"dn":"cn=o","role":"viewer"}]}
@@ -64,6 +64,8 @@ monitors/prometheus {"name":"prometheus","on":"p1","every":"1s","prometheus":{"u
 monitors/scrape {"name":"scrape","on":"p1","every":"1s","scrape":{"url":"http://$ECHO/?key=$S","headers":{"X-Api-Key":"$S"},"token":"$S","proxy":"http://$ECHO/?key=$S","proxy_user":"u","proxy_password":"$S","client_cert":"$CERT","client_key":"$KEY"}}
 monitors/basic {"name":"basic","on":"p1","every":"1s","scrape":{"url":"http://$ECHO/?key=$S","user":"u","password":"$S"}}
 monitors/variable {"name":"variable","on":"p1","every":"1s","http":{"url":"http://$ECHO/{{node.db_password}}"}}
+monitors/filled {"name":"filled","on":"p1","every":"1s","http":{"url":"http://$ECHO/{{s}}","user":"u","password":"{{node.db_password}}","secrets":{"s":"{{node.SNMP_COMMUNITY}}"}}}
+!monitors/argument {"name":"argument","on":"p1","command":{"run":["/bin/check","--password","$S"]}}
 !monitors/plugin {"name":"plugin","on":"n1","command":{"run":["check","--password=$S"]}}
 monitors/sql {"name":"sql","on":"p1","every":"1s","timeout":"500ms","sql":{"driver":"postgres","port":$PORT,"user":"u","password":"$S"}}
 monitors/redis {"name":"redis","on":"p1","disabled":true,"redis":{"port":$PORT,"password":"$S"}}
@@ -74,6 +76,7 @@ groups/g {"name":"g","manual":true,"resources":[{"name":"r","mount":{"device":"/
 jobs/u {"id":"u","variables":[{"name":"V","type":"secret","value":"$S"},{"name":"API_TOKEN","value":"$S"}],"jobs":[{"id":"a","on":"n1","run":{"command":"echo {{V}} {{API_TOKEN}} $DB_PASSWORD; exit 9","env":{"DB_PASSWORD":"$S"}}},{"id":"b","on":"n1","http":{"url":"http://u:$S@$ECHO/?token=$S","method":"POST","headers":{"Authorization":"Bearer $S"},"body":"secret=$S"}}]}
 jobs/asks {"id":"asks","variables":[{"name":"V","type":"secret","ask":"?"}],"jobs":[{"id":"a","on":"n1","run":{"command":"echo {{V}}"}}]}
 jobs/named {"id":"named","variables":[{"name":"API_TOKEN","ask":"?"}],"jobs":[{"id":"a","on":"n1","run":{"command":"echo {{API_TOKEN}}"}}]}
+!jobs/option {"id":"option","jobs":[{"id":"a","on":"n1","run":{"command":"curl -u u:$S http://$ECHO/"}}]}
 !jobs/literal {"id":"literal","jobs":[{"id":"a","on":"n1","run":{"command":"PGPASSWORD=$S pg_dump"}}]}
 triggers/named {"name":"named","start":{"unit":"named","variables":{"API_TOKEN":"$S"}},"schedule":{"cron":"0 0 1 1 *"}}
 triggers/t {"name":"t","start":{"unit":"asks","variables":{"V":"$S"}},"schedule":{"cron":"0 0 1 1 *"}}

@@ -2,15 +2,19 @@ package monitoring
 
 import (
 	"cmp"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/insert"
 )
 
 const maxExpanded = 4 << 20
+
+var secretType = reflect.TypeFor[resource.Secret]()
 
 // Address returns a node's first address, or else its first host name, or else its ID.
 func Address(n *futago.Node) string {
@@ -121,15 +125,25 @@ func validateText(field, text string, known []string) error {
 	return nil
 }
 
-// rewrite replaces the strings that are tagged vars. It copies pointers and slices first.
+// rewrite replaces the strings that are tagged vars, and the secrets that name a node's variable.
+// It copies pointers, slices and maps first.
 func rewrite(v reflect.Value, tag reflect.StructTag, f func(reflect.StructTag, string) string) {
 	if v.IsZero() {
 		return
 	}
 	switch v.Kind() {
 	case reflect.String:
-		if tag.Get("vars") != "" {
+		if tag.Get("vars") != "" || v.Type() == secretType && strings.Contains(v.String(), "{{node.") {
 			v.SetString(f(tag, v.String()))
+		}
+	case reflect.Map:
+		if secrets, ok := reflect.TypeAssert[map[string]resource.Secret](v); ok {
+			secrets = maps.Clone(secrets)
+			for name, s := range secrets {
+				rewrite(reflect.ValueOf(&s).Elem(), tag, f)
+				secrets[name] = s
+			}
+			v.Set(reflect.ValueOf(secrets))
 		}
 	case reflect.Pointer:
 		clone := reflect.New(v.Type().Elem())

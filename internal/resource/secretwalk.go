@@ -55,9 +55,10 @@ type secretWalk struct {
 // position is where a walk is.
 type position struct {
 	path, part, origin string
-	name, key          string // of the enclosing JSON field and map entry
-	inList             bool   // below an element of the part that has no name
-	owner, ownerPath   string // of the enclosing [Owned] element
+	name, key          string   // of the enclosing JSON field and map entry
+	inList             bool     // below an element of the part that has no name
+	owner, ownerPath   string   // of the enclosing [Owned] element
+	earlier            []string // the program and the arguments before this one
 }
 
 // isCommand reports whether a string there is a command, a script or a program's argument.
@@ -67,6 +68,9 @@ func (p position) isCommand() bool {
 }
 
 func (p position) credentials(text string) []credential.Span {
+	if p.earlier != nil {
+		return credential.InArgument(p.earlier, text)
+	}
 	if p.isCommand() {
 		return credential.InCommand(text)
 	}
@@ -165,6 +169,9 @@ func (w *secretWalk) walk(v reflect.Value, at position) {
 				if name := stringField(v.Index(i), field); name != "" {
 					next.part, next.inList = at.name+"/"+name, false
 				}
+			}
+			if arguments, ok := reflect.TypeAssert[[]string](v); ok && at.isCommand() {
+				next.earlier = arguments[:i]
 			}
 			if hasOwners {
 				element, _ := reflect.TypeAssert[Owned](v.Index(i))

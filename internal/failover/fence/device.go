@@ -110,7 +110,7 @@ func (d *Device) validateParams() error {
 			return err
 		}
 		_, twice := d.Secrets[key]
-		if twice || key == "hexadecimal_kg" || key == "community" || futago.IsCredentialName(key) && !strings.HasSuffix(key, "_script") {
+		if twice || key == "hexadecimal_kg" || futago.IsCredentialName(key) && !strings.HasSuffix(key, "_script") {
 			return fmt.Errorf("params.%s: is a credential, and belongs only in secrets", key)
 		}
 	}

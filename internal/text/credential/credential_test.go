@@ -72,12 +72,14 @@ func TestWebhookInEnv(t *testing.T) {
 
 func TestNames(t *testing.T) {
 	for name := range strings.FieldsSeq(`DB_PASSWORD_PROD SSHPASS PGPASS PGPASSWORD DBPASS MYSQL_PWD SECRET_KEY_BASE REDISCLI_AUTH VAULT_SECRET_ID
-		password_confirmation user%5Bpassword%5D user[password] clientSecret X-Api-Key AWS_SECRET_ACCESS_KEY AZURE_STORAGE_KEY token2`) {
+		password_confirmation user%5Bpassword%5D user[password] clientSecret X-Api-Key AWS_SECRET_ACCESS_KEY AZURE_STORAGE_KEY token2
+		SNMP_COMMUNITY snmpCommunityRO community RO_COMMUNITY`) {
 		if !futago.IsCredentialName(name) {
 			t.Errorf("%s is not found", name)
 		}
 	}
-	for name := range strings.FieldsSeq(`PWD OLDPWD BYPASS PASSWORD_FILE token_type TOKEN_URL AWS_ACCESS_KEY_ID SSH_AUTH_SOCK TOKENIZER SECRETARY LANG`) {
+	for name := range strings.FieldsSeq(`PWD OLDPWD BYPASS PASSWORD_FILE token_type TOKEN_URL AWS_ACCESS_KEY_ID SSH_AUTH_SOCK TOKENIZER SECRETARY LANG
+		BGP_COMMUNITY COMMUNITY_EDITION`) {
 		if futago.IsCredentialName(name) {
 			t.Errorf("%s is taken for a credential", name)
 		}

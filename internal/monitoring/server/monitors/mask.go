@@ -28,11 +28,12 @@ func (d *definition) masker() *monitoring.Mask {
 // secrets of their own, and use those of the node.
 func (e *Engine) maskOf(in *instance) *monitoring.Mask {
 	d := in.definition
-	if d.Account() != "" && in.credential != nil {
+	usesNodeAccess := d.SNMP != nil || d.Kind.UsesWinRM
+	if d.Account() != "" && in.credential != nil || in.variableSecrets != nil && !usesNodeAccess {
 		check, _ := in.filledCheck(e.o.Keys) // the check reports an error
 		return monitoring.NewMask(&check)
 	}
-	if d.SNMP == nil && !d.Kind.UsesWinRM {
+	if !usesNodeAccess {
 		return d.masker()
 	}
 	var secrets []string

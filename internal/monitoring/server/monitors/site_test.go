@@ -89,6 +89,36 @@ func TestSimSiteSecretsReachOnlyTheirServer(t *testing.T) {
 	})
 }
 
+func TestSimSecretFieldsTakeTheVariablesOfTheirNode(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		var mu sync.Mutex
+		sent := map[futago.FacilityID]string{}
+		s.OnCheck(func(_ context.Context, c *monitoring.Check, n *futago.Node) monitoring.Result {
+			mu.Lock()
+			defer mu.Unlock()
+			sent[n.ID] = string(c.HTTP.Password + " " + c.HTTP.Secrets["key"] + " " + c.HTTP.Secrets["fixed"])
+			return monitoring.Result{{}}
+		})
+		for _, id := range []futago.FacilityID{"one", "two"} {
+			s.Edit(func(e *node.Edit) error {
+				return e.PutNode(futago.Node{ID: id, Platform: futago.PlatformLinux, Variables: map[string]string{"db_password": "of " + string(id)}})
+			})
+		}
+		s.Edit(func(e *node.Edit) error {
+			return e.PutScope(futago.Scope{ID: "BOTH", Nodes: []futago.FacilityID{"one", "two"}})
+		})
+		s.Set(monitoring.Monitors, `{"name":"page","on":"BOTH","every":"5s","http":{"url":"http://{{node.id}}.test/{{key}}/{{fixed}}",
+			"user":"u","password":"{{node.db_password}}","secrets":{"key":"k-{{node.id}}","fixed":"a{{b|raw}}"}}}`)
+		time.Sleep(time.Minute)
+		mu.Lock()
+		defer mu.Unlock()
+		want := map[futago.FacilityID]string{"one": "of one k-one a{{b|raw}}", "two": "of two k-two a{{b|raw}}"}
+		if !maps.Equal(sent, want) {
+			t.Errorf("got %q, want %q", sent, want)
+		}
+	})
+}
+
 func TestSimRouteAndSilenceCoverASiteWithAPassword(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		s.OnCheck(func(_ context.Context, c *monitoring.Check, _ *futago.Node) monitoring.Result {
