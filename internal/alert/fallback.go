@@ -7,28 +7,42 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
-// While no route takes alerts without a node, Futago's own warnings and criticals go by the routes that
-// would take them but for their nodes and scopes. Job and command channels do not get them.
+// While no route takes alerts without a node, Futago's own warnings and criticals about anything but a node go by the
+// routes that would take them but for their nodes, scopes and variables. So does the alert of a job or a group on
+// nodes that no route is for. Job and command channels do not get them.
 
-// takesNodeless reports whether a route can select a built-in alert that has no node.
+// takesNodeless reports whether a route is one for the built-in problems that have no node, and not only for some units or items.
 func (r *Route) takesNodeless() bool {
 	namesBuiltIn := slices.ContainsFunc(BuiltIn, func(name string) bool { return matchesName(r.Alerts, name) })
-	return len(r.On) == 0 && len(r.Variables) == 0 && namesBuiltIn
+	takesProblems := len(r.Priorities) == 0 || slices.Contains(r.Priorities, Warning) || slices.Contains(r.Priorities, Critical)
+	isNarrowed := len(r.On)+len(r.Variables)+len(r.Units)+len(r.Keys) > 0
+	return namesBuiltIn && takesProblems && !isNarrowed
 }
 
-// fallsBack reports whether the routes take an alert whatever their nodes and scopes.
+// fallsBack reports whether the routes take an alert whatever their nodes, scopes and variables.
 func (p *policy) fallsBack(a *Alert) bool {
-	if p.routing.takesNodeless || p.routing.awaitsFallback || a.Source != FromSystem {
+	if p.routing.takesNodeless || p.routing.awaitsFallback || a.Source != FromSystem || a.Node != "" {
 		return false
 	}
-	hasNode := a.Node != "" || len(a.Affects.Nodes) > 0
 	priority := a.LastProblem().Priority
-	return !hasNode && (priority == Warning || priority == Critical) && slices.Contains(BuiltIn, a.Name)
+	return (priority == Warning || priority == Critical) && slices.Contains(BuiltIn, a.Name) && !p.hasOwnRoute(a)
+}
+
+// hasOwnRoute reports whether a route selects an alert, or leaves it out on purpose by its priorities or its except.
+func (p *policy) hasOwnRoute(a *Alert) bool {
+	return slices.ContainsFunc(p.candidatesOf(p.routing.index, a), func(i int) bool {
+		s := p.routing.list[i].Selector
+		s.Except = nil
+		if !slices.Equal(s.Priorities, []Priority{Info}) { // such a route is not one for problems
+			s.Priorities = nil
+		}
+		return p.selects(&s, a)
+	})
 }
 
 // candidateRoutes returns the positions of the routes that may select an alert.
-func (p *policy) candidateRoutes(a *Alert) []int {
-	if !p.fallsBack(a) {
+func (p *policy) candidateRoutes(a *Alert, fallsBack bool) []int {
+	if !fallsBack {
 		return p.candidatesOf(p.routing.index, a)
 	}
 	all := make([]int, len(p.routing.list))

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
@@ -44,10 +46,37 @@ func TestBuiltInAlertsFallBackOnScopedRoutes(t *testing.T) {
 		scoped + ", {name: rest, channels: rest, group_wait: 0s}":                      "rest:x=critical",
 		scoped + ", {name: rest, except: [{alerts: [backup-failed]}], channels: rest}": "",
 		"{name: r, on: site, priorities: [warning], channels: ops, group_wait: 0s}":    "",
+		"{name: r, variables: {team: db-east}, channels: ops, group_wait: 0s}":         "ops:x=critical",
+		scoped + ", {name: shop, units: [shop], channels: shop}":                       "ops:x=critical",
+		scoped + ", {name: ends, priorities: [info], channels: log}":                   "ops:x=critical",
 	} {
 		w := newWorld(t, "routes: ["+routes+"]")
 		w.config.Traits = map[string]alert.Traits{"job": {Job: true}, "command": {Command: true}}
 		w.failBackup("x", alert.Critical)
+		if got := w.step(""); got != want {
+			t.Errorf("%s: sent %q, want %q", routes, got, want)
+		}
+	}
+}
+
+// The job fails on node b, which is in no scope.
+func TestFailedJobHasAReceiverWhileTheSiteHasOne(t *testing.T) {
+	const scoped = "{name: r, on: site, channels: [ops, job, command], group_wait: 0s}"
+	for routes, want := range map[string]string{
+		scoped: "ops:x=critical",
+		"{name: r, on: emptied, channels: ops, group_wait: 0s}":                        "ops:x=critical",
+		scoped + ", {name: db, on: b, alerts: [postgresql-*], channels: db}":           "ops:x=critical",
+		scoped + ", {name: db, on: b, channels: db, group_wait: 0s}":                   "db:x=critical",
+		scoped + ", {name: db, on: b, priorities: [warning], channels: db}":            "",
+		scoped + ", {name: db, on: b, except: [{alerts: [job-failed]}], channels: db}": "",
+		scoped + ", {name: own, alerts: [backup-failed], channels: own}":               "",
+		"{name: r, on: site, except: [{on: [b]}], channels: ops, group_wait: 0s}":      "",
+	} {
+		w := newWorld(t, "routes: ["+routes+"]")
+		w.config.Nodes = node.New([]futago.Node{{ID: "a"}, {ID: "b"}}, []futago.Scope{{ID: "site", Nodes: []futago.FacilityID{"a"}}, {ID: "emptied"}})
+		w.config.Traits = map[string]alert.Traits{"job": {Job: true}, "command": {Command: true}}
+		subject := alert.Subject{Source: alert.FromSystem, Name: "job-failed", Key: "x"}
+		w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Subject: subject, Priority: alert.Critical, Affects: alert.Affected{Nodes: []futago.FacilityID{"b"}}}}})
 		if got := w.step(""); got != want {
 			t.Errorf("%s: sent %q, want %q", routes, got, want)
 		}

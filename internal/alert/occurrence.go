@@ -35,9 +35,13 @@ func (p *policy) owedSince(a *Alert, n Notified, r *Route) time.Time {
 func (p *policy) leads(a *Alert, o Occurrence, channel string) bool {
 	then := *a
 	then.Problem = &o.Problem
-	return slices.ContainsFunc(p.candidatesOf(p.routing.index, a), func(i int) bool {
+	fallsBack := p.fallsBack(&then)
+	if fallsBack && p.Traits[channel].acts() {
+		return false
+	}
+	return slices.ContainsFunc(p.candidateRoutes(a, fallsBack), func(i int) bool {
 		r := &p.Routes[i]
-		return r.Names(channel) && !o.At.Before(r.Since) && p.routes(r, &then)
+		return r.Names(channel) && !o.At.Before(r.Since) && p.routes(r, &then, fallsBack)
 	})
 }
 

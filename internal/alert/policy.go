@@ -181,8 +181,9 @@ func (p *policy) selecting(a *Alert) []*Route {
 	x := &p.routing
 	return x.known.of(a, func() (routes []*Route) {
 		set := make([]byte, len(x.list)/8+1)
-		for _, i := range p.candidateRoutes(a) {
-			if p.routes(&x.list[i], a) {
+		fallsBack := p.fallsBack(a)
+		for _, i := range p.candidateRoutes(a, fallsBack) {
+			if p.routes(&x.list[i], a, fallsBack) {
 				routes = append(routes, &x.list[i])
 				set[i/8] |= 1 << (i % 8)
 			}

@@ -142,10 +142,10 @@ func alertRefs(field string, patterns []string) []resource.Ref {
 }
 
 // routes reports whether a route selects an alert, whatever its calendar.
-func (p *policy) routes(r *Route, a *Alert) bool {
-	if p.fallsBack(a) {
+func (p *policy) routes(r *Route, a *Alert, fallsBack bool) bool {
+	if fallsBack {
 		everywhere := r.Selector
-		everywhere.On = nil
+		everywhere.On, everywhere.Variables = nil, nil
 		return p.selects(&everywhere, a)
 	}
 	return (a.Priority != Info || len(r.Priorities) > 0) && p.selects(&r.Selector, a) || p.routesAsUnknown(r, a)

@@ -6,6 +6,7 @@ var _ = declare(Type{
 	Name:         "disk",
 	OnAgent:      true,
 	Stateful:     true,
+	bounded:      true,
 	Metrics:      []string{"used_percent", "free_bytes", "inodes_percent"},
 	validate:     func(c *Check) error { return c.Disk.validate() },
 	optional:     onlyMetrics("inodes_percent"),

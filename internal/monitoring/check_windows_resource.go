@@ -4,6 +4,7 @@ var _ = declare(Type{
 	Name:           "windows_resource",
 	UsesWinRM:      true,
 	OnWindowsAgent: true,
+	bounded:        true,
 	validate:       func(c *Check) error { return require(len(c.Type().Metrics) > 0, "type: must be cpu, memory or disk") },
 	failureAdvice:  "winrm-down",
 	refine: func(t *Type, c *Check) {

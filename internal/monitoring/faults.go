@@ -3,6 +3,7 @@ package monitoring
 import (
 	"regexp/syntax"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
@@ -17,10 +18,37 @@ func (m *Monitor) Faults() (list []*futago.Fact) {
 	for _, metric := range m.invertedMetrics() {
 		list = append(list, inputfact.UpperLimits.New(metric))
 	}
+	for _, metric := range m.unreachableMetrics() {
+		list = append(list, inputfact.UnreachableLimits.New(metric))
+	}
 	if m.Log.ignoresEverything() {
 		list = append(list, inputfact.IgnoresEverything.New())
 	}
 	return list
+}
+
+// unreachableMetrics returns the percentages that have a threshold, and that no value violates on any item.
+// One limit beyond the range only turns its level off. The user of a template has no other way to turn both off.
+func (m *Monitor) unreachableMetrics() (metrics []string) {
+	kind := m.Type()
+	if !kind.bounded || m.From != nil {
+		return nil
+	}
+	for metric, t := range m.Thresholds {
+		isPercentage := kind.defines(metric) && strings.HasSuffix(metric, "_percent")
+		isReached := slices.ContainsFunc(m.allThresholds(), func(all Thresholds) bool { return all[metric].alertsAt(0) || all[metric].alertsAt(100) })
+		if isPercentage && !t.empty() && !isReached {
+			metrics = append(metrics, metric)
+		}
+	}
+	slices.Sort(metrics)
+	return metrics
+}
+
+// alertsAt reports whether a value violates any of the limits.
+func (t Threshold) alertsAt(v float64) bool {
+	low := t.lowSide()
+	return t.violates(v, t.Warning) || t.violates(v, t.Critical) || low.violates(v, low.Warning) || low.violates(v, low.Critical)
 }
 
 // ignoresEverything is false for a nil check.

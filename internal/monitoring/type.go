@@ -87,6 +87,8 @@ type Type struct {
 	oneProblem bool
 	// optional reports whether a healthy item may lack a metric that has a threshold.
 	optional func(metric string, all Thresholds) bool
+	// bounded says that its Metrics in percent stay between 0 and 100.
+	bounded bool
 	// runsOut lists the Metrics whose low values are the problem.
 	runsOut []string
 	// reported lists the Metrics that the target gives, and that stay exact.

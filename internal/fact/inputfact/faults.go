@@ -9,6 +9,11 @@ var (
 		English:  "command.run: has no shell, so {operator} is only an argument; write run: [sh, -c, COMMAND]",
 		Japanese: "command.run: シェルを使わないため、{operator} は単なる引数です。run: [sh, -c, COMMAND] と書いてください",
 	})
+	UnreachableLimits = fact.Declare(fact.Kind{
+		Code: "unreachable-limits", Params: "metric",
+		English:  "thresholds.{metric}: no value from 0 to 100 raises an alert; correct the limits, add inclusive: true to a limit of 100, or remove the threshold to only record the value",
+		Japanese: "thresholds.{metric}: 0 から 100 のどの値でもアラートになりません。しきい値を修正するか、100 のしきい値に inclusive: true を追加するか、値を記録するだけならしきい値を削除してください",
+	})
 	UpperLimits = fact.Declare(fact.Kind{
 		Code: "upper-limits", Params: "metric",
 		English:  "thresholds.{metric}: low values raise no alert; write below: true with critical under warning, or below: false for upper limits",
