@@ -57,10 +57,9 @@ func (a *API) agentOperations(api huma.API) {
 	) (*nothing, error) {
 		return nil, a.o.Services.Agents.RemoveAgent(ctx, who, in.ID)
 	})
-	register(a, api, huma.Operation{
+	rest.Register(routerOf(a, api), rest.Change, huma.Operation{
 		OperationID: "create-agent-token", Method: http.MethodPost, Path: "/api/v1/agent-tokens", Tags: tags, Summary: "Create an agent enrolment token",
 		Description: "A token for futago agent enrol, valid at both managers.", DefaultStatus: http.StatusCreated,
-		Parameters: []*huma.Param{keyParameter()}, Middlewares: huma.Middlewares{a.takeKey},
 	}, rest.Writes("agents"), a.createAgentToken)
 }
 

@@ -47,6 +47,7 @@ var awaitable = map[string]waitKind{
 	"GET " + sessionsPath + "/{id}":                 staysPut,
 	"GET " + runsPath + "/{name}":                   staysPut,
 	"GET " + operation.SessionsPath:                 staysPut,
+	"GET " + operation.LaterPath + "{trigger}":      staysPut,
 	"GET " + operation.RunsPath + "{name}":          staysPut,
 	"GET " + operation.GroupsPath + "{name}":        staysPut,
 	"GET " + operation.SwitchesPath + "{term}":      staysPut,
@@ -108,7 +109,14 @@ func outcomeRoute[I any](r rest.Router, op huma.Operation, need rest.Need, judge
 type (
 	sessionsOutcomeInput struct {
 		Consistent
-		IDs []string `query:"id,explode" required:"true" maxItems:"100" doc:"A session. Repeat it for sessions that follow each other."`
+		IDs  []string     `query:"id,explode" required:"true" maxItems:"100" doc:"A session. Repeat it for sessions that follow each other."`
+		Verb string       `query:"verb" enum:"stop" doc:"The operation is the stop of the first session."`
+		Job  futago.JobID `query:"job" doc:"With verb: only this job of it."`
+	}
+	laterOutcomeInput struct {
+		Consistent
+		Trigger string       `path:"trigger" maxLength:"200" doc:"The temporary trigger of the start."`
+		Unit    futago.JobID `query:"unit" required:"true"`
 	}
 	runsOutcomeInput struct {
 		Consistent
@@ -135,11 +143,17 @@ type (
 func (a *API) outcomeOperations(api huma.API) {
 	r := routerOf(a, api)
 	outcomeRoute(r, huma.Operation{
-		OperationID: "get-sessions-outcome", Path: operation.SessionsPath, Tags: []string{"jobs"}, Summary: "Get the outcome of a job's start or repair",
+		OperationID: "get-sessions-outcome", Path: operation.SessionsPath, Tags: []string{"jobs"}, Summary: "Get the outcome of a job's start, repair or stop",
 	}, rest.Reads("jobs"), func(ctx context.Context, s service.Services, in *sessionsOutcomeInput) (futago.Progress, error) {
+		if in.Verb != "" || in.Job != "" {
+			return stopOutcome(ctx, s.Jobs, in)
+		}
 		p, err := sessionsOutcome(ctx, s.Jobs, in.IDs)
 		return operation.Judged(operation.Sessions(in.IDs...), p), err
 	})
+	outcomeRoute(r, huma.Operation{
+		OperationID: "get-later-start-outcome", Path: operation.LaterPath + "{trigger}", Tags: []string{"jobs"}, Summary: "Get the outcome of a job's start at a later time",
+	}, rest.Reads("jobs"), laterOutcome)
 	outcomeRoute(r, huma.Operation{
 		OperationID: "get-runs-outcome", Path: operation.RunsPath + "{name}", Tags: []string{"runs"}, Summary: "Get the outcome of a command on nodes",
 	}, rest.Reads("runs"), func(ctx context.Context, s service.Services, in *runsOutcomeInput) (futago.Progress, error) {
@@ -175,6 +189,24 @@ func sessionsOutcome(ctx context.Context, jobs service.Jobs, ids []string) (futa
 		}
 	}
 	return operation.Succeeded(), nil
+}
+
+func stopOutcome(ctx context.Context, jobs service.Jobs, in *sessionsOutcomeInput) (futago.Progress, error) {
+	if in.Verb == "" || len(in.IDs) != 1 {
+		return futago.Progress{}, fieldProblem("query.verb", "expected the verb stop with one id")
+	}
+	s, err := jobs.Session(ctx, in.IDs[0])
+	return operation.Judged(operation.Stop(s.ID, in.Job), operation.OfStop(&s.Whole, in.Job)), err
+}
+
+// laterOutcome judges a later start. Once that has a session, it has the outcome and the path of the session.
+func laterOutcome(ctx context.Context, s service.Services, in *laterOutcomeInput) (futago.Progress, error) {
+	start, err := s.Jobs.LaterStart(ctx, in.Unit, in.Trigger)
+	if err != nil || start.Session == "" {
+		return operation.Judged(operation.Later(in.Unit, in.Trigger), operation.OfLater(in.Trigger, start)), err
+	}
+	p, err := sessionsOutcome(ctx, s.Jobs, []string{start.Session})
+	return operation.Judged(operation.Sessions(start.Session), p), err
 }
 
 // maxNestedChecks is how many nested sessions one reply searches for a job that needs a person.
@@ -230,6 +262,9 @@ func (a *API) groupOutcome(ctx context.Context, s service.Services, in *groupOut
 		return futago.Progress{}, futago.Errorf(futago.CodeNotFound, "group %q does not exist", in.Name)
 	}
 	order := groupdef.Order{Verb: futago.GroupVerb(in.Verb), Host: futago.MemberID(in.Host), Step: in.Step}
+	if order.IsForgotten(&list[i].State) {
+		return futago.Progress{}, futago.Errorf(futago.CodeNotFound, "group %q no longer has the outcome of that order", in.Name)
+	}
 	inPhase := a.o.Now().Sub(groupdef.PhaseSince(&list[i]))
 	return operation.Judged(operation.Group(in.Name, order), order.Judge(&list[i], inPhase)), nil
 }

@@ -23,7 +23,10 @@ var (
 	// claimedBefore act outside the log, so they take their key first.
 	claimedBefore = []string{"test-channel", "test-draft-channel", "drill-fence"}
 	// claimedAfter can safely continue after an interruption. Once they have succeeded, a repetition only gets their reply.
-	claimedAfter = []string{"purge-events", "delete-series", "create-call-url", "confirm-clock", "end-safe-mode", "confirm-fence", "put-third-vote", "rotate-secret-key"}
+	claimedAfter = []string{
+		"purge-events", "delete-series", "create-call-url", "confirm-clock", "end-safe-mode", "confirm-fence", "put-third-vote", "rotate-secret-key",
+		"create-agent-token", "end-oidc-session", "start-scan", "stop-scan",
+	}
 	// withoutLeader must work while no manager leads.
 	withoutLeader = []string{"confirm-clock", "confirm-fence", "put-third-vote", "purge-events"}
 	// severalSteps have no reply, but may be incomplete after their first entry.

@@ -69,6 +69,7 @@ func (a *API) sessionOperations(api huma.API) {
 			return nil, err
 		}
 		if started.Trigger != "" {
+			reportOutcome(ctx, operation.Later(n.Unit, started.Trigger))
 			return &created{Location: triggersPath + "/" + started.Trigger, Body: StartedSession{Trigger: started.Trigger}}, nil
 		}
 		id := started.Days[0].Session
@@ -133,8 +134,12 @@ func (a *API) sessionOperations(api huma.API) {
 			Session: in.ID, Job: o.Job, Verb: o.Verb, Value: o.Value, Nodes: o.Nodes, Comment: o.Comment, Fresh: o.Fresh,
 			IfUnknown: o.IfUnknown, IfFailed: o.IfFailed,
 		})
-		if err == nil {
-			reportOutcome(ctx, operation.Sessions(cmp.Or(continuing, in.ID)))
+		switch session := cmp.Or(continuing, in.ID); {
+		case err != nil:
+		case o.Verb == futago.JobVerbStop:
+			reportOutcome(ctx, operation.Stop(session, o.Job))
+		default:
+			reportOutcome(ctx, operation.Sessions(session))
 		}
 		return nil, err
 	})

@@ -131,15 +131,19 @@ func (x *wait) change(ctx context.Context) {
 // read sends the route's reply as of the end of the wait. If that is unavailable, it sends only the outcome.
 func (x *wait) read(ctx context.Context) {
 	reply := x.serve(ctx, func(status int, outcome futago.OperationOutcome) bool {
-		return status == http.StatusServiceUnavailable || outcome == futago.OutcomeRunning
+		mayLag := status == http.StatusNotFound && strings.HasPrefix(x.r.URL.Path, operation.Path)
+		return mayLag || status == http.StatusServiceUnavailable || outcome == futago.OutcomeRunning
 	})
 	if !reply.held {
 		return
 	}
 	p := reply.progress()
-	if reply.status == http.StatusServiceUnavailable {
+	if reply.status != http.StatusOK {
 		again := url.URL{Path: x.r.URL.Path, RawQuery: x.query}
-		x.send(http.StatusOK, nil, futago.Progress{Outcome: futago.OutcomeRunning, OutcomeURL: again.String()})
+		p = futago.Progress{Outcome: futago.OutcomeRunning, OutcomeURL: again.String()}
+	}
+	if reply.status == http.StatusServiceUnavailable {
+		x.send(http.StatusOK, nil, p)
 		return
 	}
 	p = x.await(ctx, p)

@@ -5076,6 +5076,46 @@ components:
         - phase
         - since
       type: object
+    GroupOperation:
+      properties:
+        host:
+          description: Where the group was to run.
+          enum:
+            - a
+            - b
+            - w
+          type: string
+        outcome:
+          description: It is missing until the operation has ended.
+          enum:
+            - succeeded
+            - failed
+          type: string
+        reason:
+          $ref: "#/components/schemas/Fact"
+          description: Why it has failed, or what a success has left unproven.
+        step:
+          description: The step of the group's state that records the order.
+          format: int64
+          minimum: 0
+          type: integer
+        verb:
+          description: "Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again; pause or continue the given monitor, or all; hold it as it is; release it, where a host confirms that this host is powered off; accept-loss, for admins, makes the given host's copy of its mirror the current one."
+          enum:
+            - start
+            - stop
+            - move
+            - clear
+            - pause
+            - continue
+            - hold
+            - release
+            - accept-loss
+          type: string
+      required:
+        - verb
+        - step
+      type: object
     GroupPlace:
       properties:
         group:
@@ -5269,6 +5309,13 @@ components:
           description: How often monitors have moved it.
           format: int64
           type: integer
+        operations:
+          description: Its latest starts, stops and moves, the oldest first.
+          items:
+            $ref: "#/components/schemas/GroupOperation"
+          type:
+            - array
+            - "null"
         overlaps:
           description: Its host has confirmed that it runs only what may overlap, so a takeover does not wait for the stop.
           type: boolean
@@ -15230,6 +15277,11 @@ paths:
             examples:
               - nightly-4711
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -15249,11 +15301,17 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
         "408":
+          $ref: "#/components/responses/Problem"
+        "409":
           $ref: "#/components/responses/Problem"
         "413":
           $ref: "#/components/responses/Problem"
         "415":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -15262,6 +15320,10 @@ paths:
         "500":
           $ref: "#/components/responses/Problem"
         "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
           $ref: "#/components/responses/Problem"
       summary: Create an agent enrolment token
       tags:
@@ -31753,6 +31815,90 @@ paths:
         - groups
       x-futago-permission: groups:read
       x-futago-role: viewer
+  /api/v1/outcomes/later-starts/{trigger}:
+    get:
+      description: The reply to the operation names this path in outcome_url. Requires the role viewer.
+      operationId: get-later-start-outcome
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: The temporary trigger of the start.
+          in: path
+          name: trigger
+          required: true
+          schema:
+            description: The temporary trigger of the start.
+            maxLength: 200
+            type: string
+        - description: ID of a job or a job unit.
+          explode: false
+          in: query
+          name: unit
+          required: true
+          schema:
+            description: ID of a job or a job unit.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Progress"
+          description: OK
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get the outcome of a job's start at a later time
+      tags:
+        - jobs
+      x-futago-permission: jobs:read
+      x-futago-role: viewer
   /api/v1/outcomes/maintenance/{member}:
     get:
       description: The reply to the operation names this path in outcome_url. Requires the role viewer.
@@ -31932,6 +32078,25 @@ paths:
             type:
               - array
               - "null"
+        - description: The operation is the stop of the first session.
+          explode: false
+          in: query
+          name: verb
+          schema:
+            description: The operation is the stop of the first session.
+            enum:
+              - stop
+            type: string
+        - description: "With verb: only this job of it."
+          explode: false
+          in: query
+          name: job
+          schema:
+            description: "With verb: only this job of it."
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
         - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
           in: query
           name: wait
@@ -31971,7 +32136,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Get the outcome of a job's start or repair
+      summary: Get the outcome of a job's start, repair or stop
       tags:
         - jobs
       x-futago-permission: jobs:read

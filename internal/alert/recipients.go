@@ -10,13 +10,14 @@ import (
 // Recipients returns the channels that the routes would notify of an alert, whatever their calendars and the silences.
 func (c *Config) Recipients(a *Alert, now time.Time) []string {
 	channels := []string{}
-	for _, r := range c.at(now).selecting(a) {
+	p := c.at(now)
+	for _, r := range p.selecting(a) {
 		for _, step := range r.steps() {
 			channels = append(channels, step.Channels...)
 		}
 	}
 	slices.Sort(channels)
-	return slices.Compact(channels)
+	return slices.DeleteFunc(slices.Compact(channels), func(channel string) bool { return !p.tells(a, channel) })
 }
 
 // Withholding returns the test of whether some silences, while they are in effect, withhold an alert.

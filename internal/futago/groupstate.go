@@ -75,6 +75,17 @@ type GroupState struct {
 	Paused []string `json:"paused,omitzero"`
 
 	Checked []string `json:"checked,omitzero" doc:"The resources whose scripts have started sambamon or nfsmon. Their next start waits for its verdict."`
+
+	Operations []GroupOperation `json:"operations,omitzero" since:"9" doc:"Its latest starts, stops and moves, the oldest first."`
+}
+
+// GroupOperation is a start, stop or move that an operator has ordered.
+type GroupOperation struct {
+	Verb    GroupVerb        `json:"verb"`
+	Host    MemberID         `json:"host,omitzero" doc:"Where the group was to run."`
+	Step    uint64           `json:"step" doc:"The step of the group's state that records the order."`
+	Outcome OperationOutcome `json:"outcome,omitzero" enum:"succeeded,failed" doc:"It is missing until the operation has ended."`
+	Reason  *Fact            `json:"reason,omitzero" doc:"Why it has failed, or what a success has left unproven."`
 }
 
 // GroupTopic is that of the internal events which tell what has become of groups. Their

@@ -11,7 +11,7 @@ const (
 	OutcomeFailed      OperationOutcome = "failed"
 )
 
-// Progress is the outcome of an operation. It is derived from the state for each reply, and never stored with it.
+// Progress is the outcome of an operation.
 type Progress struct {
 	Outcome       OperationOutcome `json:"outcome,omitempty" enum:"running,needs-person,succeeded,failed" doc:"How far the operation has come."`
 	OutcomeReason string           `json:"outcome_reason,omitempty" doc:"Why it has failed, or what it waits for."`

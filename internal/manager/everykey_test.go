@@ -19,13 +19,14 @@ import (
 	"github.com/futago/futago/internal/fact/operationfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/applyfault"
+	"github.com/futago/futago/internal/resource/effect"
 	outcomes "github.com/futago/futago/internal/site/operation"
 	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/internal/test/tier"
 )
 
 // keyedRequests has a request for each operation that is not among configurationWrites, in the order in
-// which they are sent. $SESSION, $BATCH, $TOKEN and $SCAN come from earlier replies.
+// which they are sent. $SESSION, $BATCH and $TOKEN come from earlier replies.
 var keyedRequests = []struct{ id, path, body string }{
 	{"create-user", "users", `{"name":"mai","role":"viewer","password":"a long password"}`},
 	{"create-token", "tokens", `{"name":"ci","role":"viewer"}`},
@@ -54,15 +55,12 @@ var keyedRequests = []struct{ id, path, body string }{
 	{"end-maintenance", "maintenance/$STANDBY", ""},
 }
 
-// unkeyedOperations has the operations that offer a key and that TestEveryKeyNamesOneOperation leaves out, by their reason.
+// unkeyedOperations has the operations that offer a key and that TestEveryKeyNamesOneOperation leaves out, each with its reason.
 var unkeyedOperations = map[string]string{
-	"it has no effect":                       "test-monitor test-rules walk-snmp",
-	"it needs a revision; its PATCH is sent": "put-intake-settings put-registration",
-	"it needs an agent or a remote host":     "delete-agent call-winrm dismiss-offer start-scan stop-scan accept-scan operate-real-server",
-	"it needs a fault or a fence device":     "confirm-clock confirm-fence drill-fence end-safe-mode put-third-vote replay operate-alerts",
-	"it needs an old history or template":    "purge-events delete-series update-template",
-	"it needs a sign-in":                     "change-own-password end-oidc-session",
-	"its token is the same; see agents_test": "create-agent-token delete-agent-token",
+	"test-monitor":  "it only reads: a check runs once, and nothing is stored",
+	"test-rules":    "it only reads stored events",
+	"walk-snmp":     "it only reads a device",
+	"confirm-fence": "it needs a dead manager, so TestKeyOfAFenceConfirmation in httpapi sends it twice",
 }
 
 // documentedOperation is an operation of the OpenAPI document.
@@ -102,7 +100,7 @@ type effectCounter struct {
 	count     atomic.Int32
 }
 
-var callersProposal = regexp.MustCompile(`"id":"([0-9a-f-]{36})","at":"[^"]+","by":"token pipeline"`)
+var callersProposal = regexp.MustCompile(`"id":"([0-9a-f-]{36})","at":"[^"]+","by":"(?:token pipeline|pipeline-user)"`)
 
 // note takes an applied entry. An ID that comes again has no effect.
 func (c *effectCounter) note(entry []byte) {
@@ -127,6 +125,38 @@ func respell(body string) string {
 	return "{ " + strings.Join(parts, ", ") + " }"
 }
 
+// keyTest sends the operations of a site twice.
+type keyTest struct {
+	safeWrites
+	effects  *effectCounter
+	untested map[string]documentedOperation
+	// repeatStatus and repeatEffect are those of a repetition which cannot have the first reply. They are zero for most operations.
+	repeatStatus int
+	repeatEffect effect.Effect
+}
+
+func (t keyTest) twice(id string, request configWrite) (first answer) {
+	delete(t.untested, id)
+	key := []string{"Idempotency-Key", "run 4711 of " + id}
+	before := t.effects.count.Load()
+	first = t.send(0, request, key...)
+	after, term := t.effects.count.Load(), t.term()
+	if first.status >= 300 || after == before {
+		t.Errorf("%s has had no effect: %+v", id, first)
+		return first
+	}
+	request.body = respell(request.body)
+	again := t.send(1, request, key...)
+	if again.status != cmp.Or(t.repeatStatus, first.status) || again.effect != cmp.Or(t.repeatEffect, first.effect) || t.effects.count.Load() != after || t.term() != term {
+		t.Errorf("%s: %+v, and then %+v with %d more effects", id, first, again, t.effects.count.Load()-after)
+	}
+	other := t.send(0, configWrite{method: "PUT", path: "scopes/OTHER", body: `{"id":"OTHER"}`}, key...)
+	if other.status != 422 || !strings.Contains(other.body, operationfact.KeyIsTaken.Code) {
+		t.Errorf("the key of %s was not refused for another request: %+v", id, other)
+	}
+	return first
+}
+
 // TestEveryKeyNamesOneOperation takes its routes from the OpenAPI document. It sends each operation twice
 // with one key, at different managers and in different spellings, and then another request with that key.
 func TestEveryKeyNamesOneOperation(t *testing.T) {
@@ -145,28 +175,8 @@ func TestEveryKeyNamesOneOperation(t *testing.T) {
 	hook := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { effects.count.Add(1) }))
 	defer hook.Close()
 
-	untested := documentedOperations(admin)
-	twice := func(id string, request configWrite) (first answer) {
-		delete(untested, id)
-		key := []string{"Idempotency-Key", "run 4711 of " + id}
-		before := effects.count.Load()
-		first = w.send(0, request, key...)
-		after, term := effects.count.Load(), w.term()
-		if first.status >= 300 || after == before {
-			t.Errorf("%s has had no effect: %+v", id, first)
-			return first
-		}
-		request.body = respell(request.body)
-		again := w.send(1, request, key...)
-		if again.status != first.status || again.effect != first.effect || effects.count.Load() != after || w.term() != term {
-			t.Errorf("%s: %+v, and then %+v with %d more effects", id, first, again, effects.count.Load()-after)
-		}
-		other := w.send(0, configWrite{method: "PUT", path: "scopes/OTHER", body: `{"id":"OTHER"}`}, key...)
-		if other.status != 422 || !strings.Contains(other.body, operationfact.KeyIsTaken.Code) {
-			t.Errorf("the key of %s was not refused for another request: %+v", id, other)
-		}
-		return first
-	}
+	keys := keyTest{safeWrites: w, effects: &effects, untested: documentedOperations(admin)}
+	untested, twice := keys.untested, keys.twice
 	for _, op := range configurationWrites(t, admin) {
 		twice(op.OperationID, w.request(op, 0))
 	}
@@ -174,6 +184,7 @@ func TestEveryKeyNamesOneOperation(t *testing.T) {
 	admin.do(200, "PUT", "channels/counted", fmt.Sprintf(`{"name":"counted","webhook":{"url":%q}}`, hook.URL))
 	admin.do(200, "PUT", "monitors/called", `{"name":"called","on":"base","call":{"period":"24h"}}`)
 	admin.s.putGroup(admin.s.leader(admin.at), "files")
+	keys.sendPreparedRequests()
 	values := map[string]string{"$HOOK": hook.URL, "$TOMORROW": time.Now().Add(24 * time.Hour).Format(time.RFC3339)}
 	for _, r := range keyedRequests {
 		leader := admin.s.leader(admin.at)
@@ -192,11 +203,10 @@ func TestEveryKeyNamesOneOperation(t *testing.T) {
 		delete(values, "")
 	}
 
-	excused := strings.Fields(strings.Join(slices.Collect(maps.Values(unkeyedOperations)), " "))
 	for id, op := range untested {
 		for _, p := range op.Parameters {
-			if p.Name == "Idempotency-Key" && !slices.Contains(excused, id) {
-				t.Errorf("%s offers a key, and is in neither keyedRequests nor unkeyedOperations", id)
+			if p.Name == "Idempotency-Key" && unkeyedOperations[id] == "" {
+				t.Errorf("%s offers a key, and is neither sent nor in unkeyedOperations", id)
 			}
 		}
 	}
@@ -261,6 +271,11 @@ func TestOperationsCanBeAwaited(t *testing.T) {
 		leader.awaited(200, "GET", "sessions/"+id+"?wait=30s", "", want)
 	}
 
+	asked := standby.awaited(201, "POST", "sessions?wait=30s", `{"unit":"ask"}`, futago.OutcomeNeedsPerson)
+	stopped := "sessions/" + outcomes.SessionOf(asked)
+	standby.awaited(200, "POST", stopped+"/operate?wait=30s", `{"verb":"stop"}`, futago.OutcomeSucceeded)
+	leader.awaited(200, "GET", stopped+"?wait=30s", "", futago.OutcomeFailed)
+
 	run := standby.awaited(201, "POST", "runs?wait=100ms", `{"nodes":["n"],"command":"true"}`, futago.OutcomeRunning)
 	var stopping sync.WaitGroup
 	stopping.Go(func() { standby.awaited(200, "GET", run.OutcomeURL+"?wait=30s", "", futago.OutcomeFailed) })
@@ -282,6 +297,30 @@ func TestOperationsCanBeAwaited(t *testing.T) {
 	s.awaitWord(leader.at, futago.RedundancyFull)
 	until := time.Now().Add(time.Hour).Format(time.RFC3339)
 	standby.awaited(200, "PUT", fmt.Sprintf("maintenance/%s?wait=30s", standby.at), fmt.Sprintf(`{"until":%q}`, until), futago.OutcomeSucceeded)
+}
+
+func TestLaterStartCanBeAwaited(t *testing.T) {
+	leader := newAdmin(t)
+	leader.await("status", newestVersion)
+	standby := remote{leader.s, leader.at.Peer(), leader.authorization}
+	leader.do(200, "PUT", "jobs/ask", `{"id":"ask","jobs":[{"id":"q","approval":{"question":"Go?"}}]}`)
+	in := func(d time.Duration) string {
+		return fmt.Sprintf(`{"unit":"ask","at":%q}`, time.Now().Add(d).Format(time.RFC3339))
+	}
+	triggerOf := func(p futago.Progress) string {
+		name, _, _ := strings.Cut(strings.TrimPrefix(p.OutcomeURL, outcomes.LaterPath), "?")
+		return "triggers/" + name
+	}
+
+	cancelled := standby.awaited(201, "POST", "sessions?wait=100ms", in(time.Hour), futago.OutcomeRunning)
+	leader.do(200, "POST", triggerOf(cancelled)+"/operate", `{"verb":"cancel","comment":"not needed"}`)
+	standby.awaited(200, "GET", cancelled.OutcomeURL+"&wait=30s", "", futago.OutcomeFailed)
+
+	planned := leader.awaited(201, "POST", "sessions?wait=0s", in(3*time.Second), futago.OutcomeRunning)
+	asked := standby.awaited(200, "GET", planned.OutcomeURL+"&wait=30s", "", futago.OutcomeNeedsPerson)
+	leader.awaited(200, "POST", "sessions/"+outcomes.SessionOf(asked)+"/operate?wait=30s", `{"job":"q","verb":"approve"}`, futago.OutcomeSucceeded)
+	leader.do(204, "DELETE", triggerOf(planned), "")
+	leader.awaited(200, "GET", planned.OutcomeURL, "", futago.OutcomeSucceeded)
 }
 
 func TestListsHaveLinksAndTakeOn(t *testing.T) {

@@ -3,6 +3,7 @@ package manager_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/futago/futago/internal/futago"
 )
@@ -16,7 +17,9 @@ func TestSigningOutEndsTheSessionAtBothManagers(t *testing.T) {
 		_, h := browsers[0].do(303, "POST", "/sign-in", "name=mai&password=a-long-password", "Content-Type", "application/x-www-form-urlencoded")
 		return cookieOf(h, "__Host-futago")
 	}
-	copied, other := signIn(), signIn()
+	copied := signIn()
+	time.Sleep(time.Second) // a user has one session for each second
+	other := signIn()
 	browsers[1].awaitStatus(200, "users", "Cookie", copied)
 	browsers[1].do(303, "POST", "/sign-out", "", "Cookie", copied)
 	onlyItHasEnded := func() {

@@ -27,7 +27,11 @@ func batchRoutes(r routes) {
 				sessions = append(sessions, day.Session)
 			}
 		}
-		if err == nil && !in.Body.DryRun && started.Trigger == "" {
+		switch {
+		case err != nil || in.Body.DryRun:
+		case started.Trigger != "":
+			r.Report(ctx, operation.Later(in.Body.Unit, started.Trigger))
+		default:
 			r.Report(ctx, operation.Sessions(sessions...))
 		}
 		return started, err

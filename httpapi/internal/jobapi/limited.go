@@ -120,6 +120,13 @@ func (v limited) PastDays(ctx context.Context, p futago.Period, visit func(*work
 	})
 }
 
+func (v limited) LaterStart(ctx context.Context, unit futago.JobID, trigger string) (batch.LaterStart, error) {
+	if !v.Reads("jobs") || !v.Role.HasUnit(unit) {
+		return batch.LaterStart{}, v.Role.Deny("access job unit %q", unit)
+	}
+	return v.next.LaterStart(ctx, unit, trigger)
+}
+
 func (v limited) LastExpired(ctx context.Context, unit futago.JobID) (futago.SessionHead, error) {
 	if !v.Reads("jobs") || !v.Role.HasUnit(unit) {
 		return futago.SessionHead{}, nil

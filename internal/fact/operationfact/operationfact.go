@@ -59,6 +59,11 @@ var (
 		English:  "group {group} runs on host {host} instead of {wanted}: {cause}",
 		Japanese: "グループ {group} は {wanted} ではなくホスト {host} で稼働しています: {cause}",
 	})
+	GroupOrderReplaced = fact.Declare(fact.Kind{
+		Code: "group-order-replaced", Params: "group",
+		English:  "group {group} got another order before this one was carried out",
+		Japanese: "この指示が完了する前に、グループ {group} は別の指示を受けました",
+	})
 	GroupStartedBadly = fact.Declare(fact.Kind{
 		Code: "group-started-badly", Params: "group cause",
 		English:  "group {group} has started, but {cause}",
@@ -82,6 +87,11 @@ var (
 		Code: "session-ended-badly", Params: "session status job cause",
 		English:  "session {session} has ended as {status}[, because of job {job}][: {cause}]",
 		Japanese: "セッション {session} は[ジョブ {job} が原因で] {status} で終了しました[: {cause}]",
+	})
+	StartLeftOut = fact.Declare(fact.Kind{
+		Code: "later-start-left-out", Params: "trigger cause",
+		English:  "the start {trigger} was cancelled or left out[: {cause}]",
+		Japanese: "予約された開始 {trigger} は取り消されたか、実行されませんでした[: {cause}]",
 	})
 	RunExited = fact.Declare(fact.Kind{
 		Code: "run-exited-badly", Params: "run code",

@@ -24,8 +24,11 @@ type Order struct {
 	Step uint64
 }
 
-// Judge returns the order's outcome. inPhase is how long the group has been in its current phase.
+// Judge returns the order's recorded outcome, or else how far it has come. inPhase is how long the group has been in its current phase.
 func (o Order) Judge(g *futago.GroupStatus, inPhase time.Duration) futago.Progress {
+	if p, found := o.recorded(&g.State); found {
+		return p
+	}
 	s, phase := &g.State, g.Whole()
 	why := cmp.Or(factOr(g.ProblemFact, g.Problem), factOr(s.WhyFact, s.Why))
 	halted := operationfact.GroupHalted.New(g.Name, phase, why)

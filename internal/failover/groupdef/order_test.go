@@ -51,3 +51,13 @@ func TestUnprovenMonitors(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestOldestOrderIsForgotten(t *testing.T) {
+	var s futago.GroupState
+	for step := range uint64(maxOperations + 1) {
+		Order{Verb: futago.GroupVerbMove, Step: step}.Begin(&s)
+	}
+	if len(s.Operations) != maxOperations || !(Order{Step: 0}).IsForgotten(&s) || (Order{Step: 1}).IsForgotten(&s) {
+		t.Errorf("got %+v", s.Operations)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/operationfact"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/batch"
 )
 
 // OfSession judges a job session. If it is running, nested lists its open nested sessions, which may need a person.
@@ -27,6 +28,30 @@ func OfSession(whole *futago.SessionTree) (outcome futago.Progress, nested []str
 		}
 	}
 	return fact.Outcome(futago.OutcomeRunning, nil), nested
+}
+
+// OfStop judges the stop of a session's job, or of the whole session if job is empty. It succeeds when that has ended.
+func OfStop(whole *futago.SessionTree, job futago.JobID) futago.Progress {
+	stopped := whole
+	for j := range jobsOf(whole) {
+		if job != "" && j.Job == job {
+			stopped = j
+			break
+		}
+	}
+	if stopped.State == futago.JobEnded {
+		return Succeeded()
+	}
+	p, _ := OfSession(stopped)
+	return p
+}
+
+// OfLater judges a later start that has no session.
+func OfLater(trigger string, start batch.LaterStart) futago.Progress {
+	if start.IsPlanned {
+		return fact.Outcome(futago.OutcomeRunning, nil)
+	}
+	return fact.Outcome(futago.OutcomeFailed, operationfact.StartLeftOut.New(trigger, sentence(start.Problem)))
 }
 
 func ofEndedSession(whole *futago.SessionTree) futago.Progress {

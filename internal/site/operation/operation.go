@@ -1,4 +1,4 @@
-// Package operation derives the outcomes of operations from the state, and names the paths that report them.
+// Package operation judges the outcomes of operations, and names the paths that report them.
 // A path says all that is needed to judge its operation, so either manager can answer it.
 package operation
 
@@ -13,11 +13,13 @@ import (
 
 // The paths of outcomes.
 const (
-	SessionsPath    = "/api/v1/outcomes/sessions"
-	RunsPath        = "/api/v1/outcomes/runs/"
-	GroupsPath      = "/api/v1/outcomes/groups/"
-	SwitchesPath    = "/api/v1/outcomes/switches/"
-	MaintenancePath = "/api/v1/outcomes/maintenance/"
+	Path            = "/api/v1/outcomes/"
+	SessionsPath    = Path + "sessions"
+	LaterPath       = Path + "later-starts/"
+	RunsPath        = Path + "runs/"
+	GroupsPath      = Path + "groups/"
+	SwitchesPath    = Path + "switches/"
+	MaintenancePath = Path + "maintenance/"
 )
 
 // The headers of a reply that has an outcome.
@@ -39,6 +41,29 @@ func Sessions(ids ...string) futago.Progress {
 		return Succeeded()
 	}
 	return running(SessionsPath + "?" + url.Values{"id": ids}.Encode())
+}
+
+// Stop is the stop of a session's job, or of the whole session if job is empty.
+func Stop(session string, job futago.JobID) futago.Progress {
+	query := url.Values{"id": {session}, "verb": {string(futago.JobVerbStop)}}
+	if job != "" {
+		query.Set("job", string(job))
+	}
+	return running(SessionsPath + "?" + query.Encode())
+}
+
+// Later is a unit's start at a later time, for which a temporary trigger waits.
+func Later(unit futago.JobID, trigger string) futago.Progress {
+	return running(LaterPath + url.PathEscape(trigger) + "?" + url.Values{"unit": {string(unit)}}.Encode())
+}
+
+// SessionOf returns the first session whose outcome an operation has, or "".
+func SessionOf(p futago.Progress) string {
+	at, err := url.Parse(p.OutcomeURL)
+	if err != nil || at.Path != SessionsPath {
+		return ""
+	}
+	return at.Query().Get("id")
 }
 
 // Runs is the order of a batch of runs, or of one run.

@@ -252,6 +252,8 @@ type Jobs interface {
 	PlanTriggers(ctx context.Context, from, until time.Time, limit batch.PlanLimit) (futago.TriggerPlan, error)
 
 	StartDays(ctx context.Context, a Actor, req batch.BusinessDays) (batch.StartedDays, error)
+	// LaterStart finds the start that StartDays has planned as a temporary trigger, also after that trigger's removal.
+	LaterStart(ctx context.Context, unit futago.JobID, trigger string) (batch.LaterStart, error)
 	ChangePlannedRun(ctx context.Context, a Actor, trigger string, op batch.PlanOperation) (futago.PlannedStart, error)
 	PauseTriggers(ctx context.Context, a Actor, req batch.PauseRequest) error
 	// ResumeTriggers returns the unfinished work that pauses have left.

@@ -224,8 +224,8 @@ func (c *jobsRunCmd) Run(e *cli.Env, k *kong.Context) error {
 	}
 	defer cl.Close()
 	c.Wait = c.Wait || c.Follow
-	if c.At != "" && (c.Wait || c.Day != nil) {
-		return futago.Errorf(futago.CodeInvalid, "--at excludes --wait, --follow and --day")
+	if c.At != "" && c.Day != nil {
+		return futago.Errorf(futago.CodeInvalid, "--at excludes --day")
 	}
 	if c.Day != nil {
 		if err := c.parse(); err != nil {
@@ -260,10 +260,14 @@ func (c *jobsRunCmd) Run(e *cli.Env, k *kong.Context) error {
 	if err := e.Print(started, func(t *aligned.Writer) { cli.Row(t, started.ID) }); err != nil || !c.Wait {
 		return err
 	}
+	return c.awaitSession(e, cl, started.ID)
+}
+
+func (c *jobsRunCmd) awaitSession(e *cli.Env, cl *client.Client, id string) error {
 	if c.Follow {
-		return followSession(e, cl, started.ID)
+		return followSession(e, cl, id)
 	}
-	return await(e, cl, started.ID)
+	return await(e, cl, id)
 }
 
 // runLater plans the start, and prints its trigger.
@@ -276,7 +280,14 @@ func (c *jobsRunCmd) runLater(e *cli.Env, cl *client.Client, req httpapi.NewSess
 		return err
 	}
 	fmt.Fprintf(e.Err, "It starts at %s. To cancel that, run futago trigger cancel %s next\n", cli.Shortly(req.At), planned.Trigger)
-	return e.Print(planned, func(t *aligned.Writer) { cli.Row(t, planned.Trigger) })
+	if err := e.Print(planned, func(t *aligned.Writer) { cli.Row(t, planned.Trigger) }); err != nil || !c.Wait {
+		return err
+	}
+	id, err := awaitStart(e.Ctx, cl, c.Unit, planned.Trigger)
+	if err != nil {
+		return err
+	}
+	return c.awaitSession(e, cl, id)
 }
 
 type jobsQueueCmd struct {

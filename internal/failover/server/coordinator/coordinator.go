@@ -189,6 +189,9 @@ func (c *Coordinator) plan(p *pair, now time.Time) []placement.Step {
 		p.world.Fencing[h] = placement.FenceState{Possible: fencer != nil && c.fenceable[h], Off: off}
 	}
 	steps, next := placement.Plan(&p.world, now)
+	if len(steps) == 0 {
+		steps = c.concludeOrders(p, now)
+	}
 	if len(steps) > 0 {
 		return steps
 	}

@@ -48,14 +48,19 @@ type HostContact struct {
 }
 
 // Status returns the hosts' latest reports and each group's problems.
-func (c *Coordinator) Status() (g Status) {
+func (c *Coordinator) Status() Status {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	return c.statusOf(c.all()...)
+}
+
+// statusOf returns the status of some pairs. The caller holds mu.
+func (c *Coordinator) statusOf(pairs ...*pair) (g Status) {
 	g.Fates = map[futago.MemberID][]futago.GroupFate{}
 	g.Excluded = map[futago.MemberID]map[string]string{}
 	g.ExcludedFacts = map[futago.MemberID]map[string]*futago.Fact{}
 	g.ProblemFacts = map[string]*futago.Fact{}
-	for _, p := range c.all() {
+	for _, p := range pairs {
 		for _, h := range p.Hosts() {
 			c.describeHost(&g, &p.world, h)
 		}

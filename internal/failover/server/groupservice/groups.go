@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/failover/server/coordinator"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/serve"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/operation"
@@ -114,12 +115,15 @@ func (s Service) OperateGroup(ctx context.Context, a service.Actor, name string,
 		}
 		next, err := placement.Operate(g, state, w, a.Name, s.Env.Now())
 		next = placement.ObserveBeforeRelease(state, next)
-		if slices.Contains([]futago.GroupVerb{futago.GroupVerbStart, futago.GroupVerbStop, futago.GroupVerbMove}, w.Verb) {
+		if err == nil && slices.Contains([]futago.GroupVerb{futago.GroupVerbStart, futago.GroupVerbStop, futago.GroupVerbMove}, w.Verb) {
 			order := groupdef.Order{Verb: w.Verb, Host: w.Host, Step: next.Step}
 			if w.Verb == futago.GroupVerbMove {
 				order.Host = next.To
 			}
 			op = operation.Group(name, order)
+			if replica.Machine.Version() >= clusterversion.V9 {
+				err = s.recordOrder(ctx, &next, order)
+			}
 		}
 		a = service.Replying(a, op)
 		report := groupfact.Report.New(name, next.WhyFact)
@@ -133,6 +137,23 @@ func (s Service) OperateGroup(ctx context.Context, a service.Actor, name string,
 		return op, nil
 	}
 	return op, err
+}
+
+// recordOrder adds an order to the state that it leads to, and ends the one before it.
+func (s Service) recordOrder(ctx context.Context, next *futago.GroupState, order groupdef.Order) error {
+	if earlier, isPending := groupdef.Pending(next); isPending {
+		list, err := s.DefinedGroups(ctx)
+		if err != nil {
+			return err
+		}
+		var p futago.Progress
+		if i := slices.IndexFunc(list, func(g futago.GroupStatus) bool { return g.Name == next.Group }); i >= 0 {
+			p = earlier.Judge(&list[i], s.Env.Now().Sub(groupdef.PhaseSince(&list[i])))
+		}
+		groupdef.Supersede(next, p)
+	}
+	order.Begin(next)
+	return nil
 }
 
 var errNotAwaited = errors.New("no group waits for that host")

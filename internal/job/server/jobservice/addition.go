@@ -10,6 +10,7 @@ import (
 	"reflect"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/server/ledger"
@@ -158,13 +159,17 @@ func sameJSON[T futago.JobUnit | futago.Trigger](a, b T) bool {
 // failureRecipients returns the channels that would be notified if the added job failed on all its nodes.
 func (s Service) failureRecipients(ctx context.Context, add *batch.Addition) ([]string, error) {
 	routes, errRoutes := service.All(ctx, serve.Objects{Host: s.Host}, alert.Routes)
+	channels, errChannels := service.All(ctx, serve.Objects{Host: s.Host}, notify.Channels)
 	nodes, err := s.Repository(ctx)
-	if err := cmp.Or(errRoutes, err); err != nil {
+	if err := cmp.Or(errRoutes, errChannels, err); err != nil {
 		return nil, err
 	}
 	failure := alert.Alert{Source: alert.FromSystem, Name: ledger.JobFailed, Key: string(add.Name)}
 	failure.Priority = alert.Critical
 	failure.Affects.Nodes = nodes.Nodes(futago.FacilityID(add.On))
-	config := alert.Config{Routes: routes, Nodes: nodes}
+	config := alert.Config{Routes: routes, Nodes: nodes, Traits: map[string]alert.Traits{}}
+	for i := range channels {
+		config.Traits[channels[i].Name] = channels[i].Traits()
+	}
 	return config.Recipients(&failure, s.Env.Now()), nil
 }

@@ -60,3 +60,63 @@ func (s Service) startLater(ctx context.Context, a service.Actor, r scheduler.Re
 	_, err = s.SetTriggers(ctx, service.Replying(a, out), []futago.Trigger{t})
 	return out, err
 }
+
+// LaterStart implements [service.Jobs].
+func (s Service) LaterStart(ctx context.Context, unit futago.JobID, name string) (none batch.LaterStart, _ error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return none, err
+	}
+	// The states come first, so a trigger that is removed in between does not pass for one that has not started.
+	states, err := replica.Store.TriggerStates(ctx)
+	if err != nil {
+		return none, err
+	}
+	t, err := replica.Store.Trigger(ctx, name)
+	if futago.CodeOf(err) == futago.CodeNotFound || err == nil && (!t.Temporary || t.Start.Unit != unit) {
+		session, err := s.sessionStartedBy(ctx, unit, name)
+		return batch.LaterStart{Session: session}, err
+	}
+	w, errSurroundings := s.surroundings(ctx)
+	if err := cmp.Or(err, errSurroundings); err != nil {
+		return none, err
+	}
+	state := triggerState(states, name)
+	start := batch.LaterStart{Session: state.Session, Problem: state.Problem}
+	t.Disabled = false // it may be enabled in time
+	x, err := w.arm(t)
+	if x == nil {
+		return none, err
+	}
+	// A time that has passed is still planned until the leader has dealt with it.
+	next, _ := x.Outlook(state, cmp.Or(state.Seen, t.Schedule.At.AddDate(-2, 0, 0)))
+	start.IsPlanned = !next.IsZero()
+	return start, nil
+}
+
+// maxSearchedPages bounds the search for the session of a trigger that is gone.
+const maxSearchedPages = 20
+
+// sessionStartedBy returns the newest session of a unit that a trigger has started.
+func (s Service) sessionStartedBy(ctx context.Context, unit futago.JobID, trigger string) (string, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return "", err
+	}
+	q := futago.SessionQuery{Unit: unit, Limit: futago.MaxPage}
+	for range maxSearchedPages {
+		page, err := replica.Store.Sessions(ctx, q)
+		if err != nil {
+			return "", err
+		}
+		for _, h := range page.Sessions {
+			if h.Trigger.By == trigger {
+				return h.ID, nil
+			}
+		}
+		if q.Before = page.Next; q.Before == 0 {
+			break
+		}
+	}
+	return "", futago.Errorf(futago.CodeNotFound, "unit %s has neither a planned start %q nor its session", unit, trigger)
+}

@@ -151,6 +151,10 @@ func (Empty) SessionOutcomes(context.Context, futago.Period, futago.JobID, func(
 	return nil
 }
 
+func (Empty) LaterStart(context.Context, futago.JobID, string) (batch.LaterStart, error) {
+	return batch.LaterStart{}, nil
+}
+
 func (Empty) LastExpired(context.Context, futago.JobID) (futago.SessionHead, error) {
 	return futago.SessionHead{}, nil
 }
