@@ -20,7 +20,6 @@ func (c *consoleSite) removeAUserWithAToken() {
 	c.admin.s.must(json.Unmarshal([]byte(reply), &created))
 	token := remote{c.admin.s, c.admin.at, "Bearer " + created.Token}
 	token.do(200, "GET", "whoami", "")
-	c.admin.s.awaitEqual()
 
 	c.Open(c.base + "/tokens")
 	c.See("main", "created by ann")
@@ -36,7 +35,6 @@ func (c *consoleSite) removeAUserWithAToken() {
 func (c *consoleSite) addACommandWithACustomRole() {
 	c.admin.do(200, "PUT", "roles/scheduler", `{"name":"scheduler","permissions":{"jobs":"write","triggers":"write"},"scopes":["n1"],"units":["ti*"]}`)
 	c.admin.do(201, "POST", "users", `{"name":"joe","role":"scheduler","password":"a long password"}`)
-	c.admin.s.awaitEqual()
 	c.Call("Network.clearBrowserCookies", `{}`)
 	c.signIn(c.base, "joe", "a long password")
 	c.addCommand("n1", "02:00")

@@ -64,7 +64,7 @@ monitors/prometheus {"name":"prometheus","on":"p1","every":"1s","prometheus":{"u
 monitors/scrape {"name":"scrape","on":"p1","every":"1s","scrape":{"url":"http://$ECHO/?key=$S","headers":{"X-Api-Key":"$S"},"token":"$S","proxy":"http://$ECHO/?key=$S","proxy_user":"u","proxy_password":"$S","client_cert":"$CERT","client_key":"$KEY"}}
 monitors/basic {"name":"basic","on":"p1","every":"1s","scrape":{"url":"http://$ECHO/?key=$S","user":"u","password":"$S"}}
 monitors/variable {"name":"variable","on":"p1","every":"1s","http":{"url":"http://$ECHO/{{node.db_password}}"}}
-monitors/filled {"name":"filled","on":"p1","every":"1s","http":{"url":"http://$ECHO/{{s}}","user":"u","password":"{{node.db_password}}","secrets":{"s":"{{node.SNMP_COMMUNITY}}"}}}
+monitors/filled {"name":"filled","on":"p1","every":"1s","http":{"url":"http://$ECHO/{{s}}?api_key=$S","user":"u","password":"{{node.db_password}}","secrets":{"s":"{{node.SNMP_COMMUNITY}}"}}}
 !monitors/argument {"name":"argument","on":"p1","command":{"run":["/bin/check","--password","$S"]}}
 !monitors/plugin {"name":"plugin","on":"n1","command":{"run":["check","--password=$S"]}}
 monitors/sql {"name":"sql","on":"p1","every":"1s","timeout":"500ms","sql":{"driver":"postgres","port":$PORT,"user":"u","password":"$S"}}
@@ -235,7 +235,7 @@ func TestPlantedSecrets(t *testing.T) {
 			search(route+"/test", reply)
 		}
 	}
-	s.monitorAlerts(at, false, "basic", "http", "nagios", "prometheus", "samba", "scrape", "site", "sql", "steps", "values", "variable")
+	s.monitorAlerts(at, false, "basic", "filled", "http", "nagios", "prometheus", "samba", "scrape", "site", "sql", "steps", "values", "variable")
 	admin.await("alerts?name=job-failed", "stdout")
 	admin.await("status", "the latest backup was written")
 	s.require("messages", func() error {
