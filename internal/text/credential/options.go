@@ -89,10 +89,11 @@ func (o programOption) passwords(text string) (list []Span) {
 
 // InArgument is [InCommand] for an argument of a program that runs without a shell. earlier are the program and the arguments before it.
 func InArgument(earlier []string, argument string) []Span {
-	line := ""
+	var words strings.Builder
 	for _, word := range earlier {
-		line += asWord(word) + " "
+		words.WriteString(asWord(word) + " ")
 	}
+	line := words.String()
 	list := InCommand(argument)
 	for _, s := range inOptions(line + asWord(argument)) {
 		if s.Start >= len(line) {

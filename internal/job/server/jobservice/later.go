@@ -114,9 +114,10 @@ func (s Service) sessionStartedBy(ctx context.Context, unit futago.JobID, trigge
 				return h.ID, nil
 			}
 		}
-		if q.Before = page.Next; q.Before == 0 {
+		if page.Next == 0 {
 			break
 		}
+		q.Before = page.Next
 	}
 	return "", futago.Errorf(futago.CodeNotFound, "unit %s has neither a planned start %q nor its session", unit, trigger)
 }
