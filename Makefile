@@ -158,9 +158,10 @@ bench-reads: deps optimised $(BASELINE) ## bench: every page of an old site, and
 	go test ./internal/metric/server/history -run '^$$' -bench NewSeries -benchtime 1x
 	go test ./internal/metric/server/history -run '^$$' -bench Dashboard -benchtime 41x
 
-.PHONY: bench-writes
-bench-writes: ## bench: single writes and apply while a site grows tenfold at a time: NODES=500
-	$(GO) test ./internal/manager -run '^$$' -bench 'Writes$$' -benchtime 1x -timeout 0 -write-nodes $(or $(NODES),500)
+.PHONY: bench-objects
+bench-objects: optimised ## bench: what work on one object costs as a site grows: NODES=200,2000 ROWS=pattern PROFILES=directory
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench OneObject -benchtime 1x -timeout 0 \
+		-site-nodes '$(NODES)' -rows '$(ROWS)' -profiles '$(abspath $(PROFILES))'
 
 .PHONY: cross test-sim
 cross: ## check: go vet for the Windows agent, and a type check for arm64

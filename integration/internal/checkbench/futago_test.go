@@ -25,7 +25,7 @@ const memberConfig = `data_dir = "%s"
 api_listen = "%[2]s:7700"
 cluster_listen = "%[2]s:7701"
 controller = {listen = "%[2]s:7704", user = ""}
-syslog = {udp = "%[2]s:5514", tcp = "", tls = ""}
+syslog = {udp = "%[2]s:5514", tcp = "%[2]s:5514", tls = ""}
 snmptrap = {udp = ""}
 customtrap = {http = "", https = ""}
 `
@@ -36,6 +36,11 @@ func write(b *testing.B, p *monitoringtest.Peer, name, text string) {
 
 func socketOf(p *monitoringtest.Peer, member string) string {
 	return filepath.Join(p.Dir, member, manager.SocketName)
+}
+
+// hostOf returns the loopback address of a cluster's nth host.
+func hostOf(p *monitoringtest.Peer, n int) string {
+	return fmt.Sprintf("127.%d.%d.%d", p.Port>>8, p.Port&255, n)
 }
 
 // startCluster returns the processes of a cluster: two controllers with their managers, and the witness.
@@ -54,7 +59,7 @@ func startHosts(b *testing.B, p *monitoringtest.Peer, binary string, pair bool) 
 	if os.Geteuid() == 0 { // as the service has it
 		must(b, exec.CommandContext(b.Context(), "setcap", "cap_net_raw+ep", filepath.Join(p.Dir, "futago")).Run())
 	}
-	host := func(n int) string { return fmt.Sprintf("127.%d.%d.%d", p.Port>>8, p.Port&255, n) }
+	host := func(n int) string { return hostOf(p, n) }
 	until := func(want, line string) {
 		monitoringtest.Await(b, want, func() string { return p.Run(line + " || true") })
 	}
