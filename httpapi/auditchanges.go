@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -86,9 +87,14 @@ func watchObjects(ctx context.Context, a *API, request *resource.Request, d *aud
 		for _, key := range written {
 			// A client that disconnects must not blank its entry.
 			after, err := a.snapshotOf(context.WithoutCancel(ctx), key)
-			if err == nil && after.Revision != before[key].Revision {
-				d.Changes = append(d.Changes, access.Change{Object: key.String(), Before: before[key].Value, After: after.Value})
+			if err != nil || after.Revision == before[key].Revision {
+				continue
 			}
+			c := access.Change{Object: key.String(), Before: before[key].Value, After: after.Value}
+			if key.kind == monitoring.Monitors {
+				c.Before, c.After = withChangedUses(c.Before, c.After)
+			}
+			d.Changes = append(d.Changes, c)
 		}
 	}
 }

@@ -91,9 +91,9 @@ type remover struct {
 // creator registers the POST of a kind whose objects no PUT creates. See [createWith].
 type creator interface{ register(kindRoutes) }
 
-func listWith[T any](doc string, read func(context.Context, service.Services) ([]T, error), nameOf func(*T) string) lister {
-	return lister{doc: doc, item: reflect.TypeFor[T](), read: func(ctx context.Context, b service.Services, _ record.Range) ([]shown, error) {
-		all, err := read(ctx, b)
+func listWith[T any](doc string, read func(context.Context, service.Services, record.Range) ([]T, error), nameOf func(*T) string) lister {
+	return lister{doc: doc, item: reflect.TypeFor[T](), read: func(ctx context.Context, b service.Services, within record.Range) ([]shown, error) {
+		all, err := read(ctx, b, within)
 		list := make([]shown, len(all))
 		for i := range all {
 			list[i] = shown{name: nameOf(&all[i]), value: &all[i]}

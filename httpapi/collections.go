@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/event/community"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/mergepatch"
 	"github.com/futago/futago/internal/site/kinds"
@@ -148,7 +149,7 @@ func queueCollection() collection {
 	return collection{
 		readers: rest.Reads("job-queues"), writers: rest.Writes("job-queues"),
 		noun: "job-queue",
-		list: listWith("A queue limits how many of its jobs run concurrently.", func(ctx context.Context, b service.Services) ([]futago.JobQueue, error) {
+		list: listWith("A queue limits how many of its jobs run concurrently.", func(ctx context.Context, b service.Services, _ record.Range) ([]futago.JobQueue, error) {
 			return b.Jobs.JobQueues(ctx)
 		}, func(q *futago.JobQueue) string { return q.Name }),
 		get: getWith("", findQueue),
@@ -165,8 +166,8 @@ func unitCollection() collection {
 	return collection{
 		readers: rest.Reads("jobs"), writers: rest.Writes("jobs"),
 		noun: "jobs", key: jobSchema{}.Schema(nil),
-		list: listWith("Without their jobs.", func(ctx context.Context, b service.Services) ([]futago.JobUnitHead, error) {
-			return b.Jobs.JobUnits(ctx)
+		list: listWith("Without their jobs.", func(ctx context.Context, b service.Services, within record.Range) ([]futago.JobUnitHead, error) {
+			return b.Jobs.JobUnits(ctx, within)
 		}, func(u *futago.JobUnitHead) string { return string(u.ID) }),
 		get: getWith("", func(ctx context.Context, b service.Services, id string) (futago.JobUnit, error) {
 			return b.Jobs.JobUnit(ctx, futago.JobID(id))
@@ -187,8 +188,8 @@ func triggerCollection() collection {
 	return collection{
 		readers: rest.Reads("triggers"), writers: rest.Writes("triggers"),
 		list: listWith("Each with when it is due next, the last session that it started, and what prevents it from starting any.",
-			func(ctx context.Context, b service.Services) ([]futago.TriggerStatus, error) {
-				return b.Jobs.Triggers(ctx)
+			func(ctx context.Context, b service.Services, within record.Range) ([]futago.TriggerStatus, error) {
+				return b.Jobs.Triggers(ctx, within)
 			}, func(t *futago.TriggerStatus) string { return t.Name }),
 		get: getWith("", func(ctx context.Context, b service.Services, name string) (futago.Trigger, error) {
 			return b.Jobs.Trigger(ctx, name)
@@ -209,7 +210,7 @@ func groupCollection() collection {
 	return collection{
 		readers: rest.Reads("groups"), writers: rest.Only(futago.RoleAdmin),
 		list: listWith("Each with its state, its status on each host, and its problems. The first one, "+futago.ManagersGroup+", is built in: "+
-			"the managers' service with its floating addresses, which runs with the leader.", func(ctx context.Context, b service.Services) ([]futago.GroupStatus, error) {
+			"the managers' service with its floating addresses, which runs with the leader.", func(ctx context.Context, b service.Services, _ record.Range) ([]futago.GroupStatus, error) {
 			return b.Groups.Groups(ctx)
 		}, func(g *futago.GroupStatus) string { return g.Name }),
 		get: getWith("", func(ctx context.Context, b service.Services, name string) (futago.Group, error) {
@@ -227,7 +228,7 @@ func groupCollection() collection {
 
 func calendarCollection() collection {
 	c := declared(kinds.Calendars)
-	c.list = listWith("Each with whether it is in its operating hours, and when that changes.", func(ctx context.Context, b service.Services) ([]futago.CalendarState, error) {
+	c.list = listWith("Each with whether it is in its operating hours, and when that changes.", func(ctx context.Context, b service.Services, _ record.Range) ([]futago.CalendarState, error) {
 		return b.Calendars.Calendars(ctx)
 	}, func(c *futago.CalendarState) string { return c.Name })
 	return c

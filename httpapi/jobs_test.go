@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -50,7 +51,7 @@ func (f *fake) RunChanges() uint64 {
 	return f.jobs.changes
 }
 
-func (f *fake) JobUnits(context.Context) (list []futago.JobUnitHead, err error) {
+func (f *fake) JobUnits(context.Context, record.Range) (list []futago.JobUnitHead, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for i := range f.jobs.units {

@@ -201,7 +201,7 @@ func (r kindRoutes) registerList() {
 			within.Limit = in.Limit + 1
 		}
 		list, err := r.list.read(ctx, r.a.services(ctx), within)
-		if within != (record.Range{}) {
+		if in.After != "" || in.Limit > 0 {
 			list = slices.DeleteFunc(list, func(s shown) bool { return s.name <= in.After })
 			slices.SortFunc(list, func(x, y shown) int { return strings.Compare(x.name, y.name) })
 		}

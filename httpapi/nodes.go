@@ -110,7 +110,7 @@ func listNodes(ctx context.Context, b service.Services, within record.Range) ([]
 	return list, nil
 }
 
-func listScopes(ctx context.Context, b service.Services) (list []ScopeView, _ error) {
+func listScopes(ctx context.Context, b service.Services, _ record.Range) (list []ScopeView, _ error) {
 	x, err := b.Nodes.Repository(ctx)
 	if err != nil {
 		return nil, err

@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/readonly"
 	"github.com/futago/futago/internal/site/kinds"
@@ -66,11 +67,13 @@ func (a *API) situationSource(ctx context.Context, c caller) situation.Source {
 }
 
 // allOf returns what reads the objects of a kind, or nil without a service.
-func allOf[T any](from service.Objects, k *resource.Declaration[T]) func(context.Context) ([]T, error) {
+func allOf[T any](from service.Objects, k *resource.Declaration[T]) func(context.Context, record.Range) ([]T, error) {
 	if from == nil {
 		return nil
 	}
-	return func(ctx context.Context) ([]T, error) { return service.All(ctx, from, k) }
+	return func(ctx context.Context, within record.Range) ([]T, error) {
+		return service.Within(ctx, from, k, within)
+	}
 }
 
 // displayViewKey has the [roleView] through which a display reads.

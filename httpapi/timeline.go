@@ -65,9 +65,8 @@ func (a *API) timeline(ctx context.Context, c caller, q timeline.Query, zone *ti
 	if b := a.readerOf(c, "alerts").Alerts; b != nil {
 		s.Alerts, s.Alert = b.Alerts, b.Alert
 	}
-	if b := a.readerOf(c, "silences").Objects; b != nil {
-		s.Silences = func(ctx context.Context) ([]alert.Silence, error) { return service.All(ctx, b, alert.Silences) }
-	}
+	s.Silences = allOf(a.readerOf(c, "silences").Objects, alert.Silences)
+	s.Units = a.o.Services.Jobs.JobUnits
 	b := a.o.Services.Accounts
 	s.Audit = b.AuditTrail
 	s.Shown = func(change access.Change) (access.Change, bool) { return shownChange(ctx, c, change) }

@@ -20,6 +20,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -204,7 +205,7 @@ func tokenLife(d futago.Duration, longest time.Duration) (time.Duration, error) 
 	return valid, nil
 }
 
-func listTokens(ctx context.Context, b service.Services) ([]TokenView, error) {
+func listTokens(ctx context.Context, b service.Services, _ record.Range) ([]TokenView, error) {
 	tokens, err := b.Accounts.Tokens(ctx)
 	list := make([]TokenView, len(tokens))
 	for i, t := range tokens {

@@ -11,10 +11,11 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/service"
 )
 
-func (f *fake) Triggers(context.Context) (list []futago.TriggerStatus, _ error) {
+func (f *fake) Triggers(context.Context, record.Range) (list []futago.TriggerStatus, _ error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, t := range f.triggers {

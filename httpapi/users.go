@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago/internal/access/password"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/service"
 )
@@ -50,7 +51,7 @@ func createUser(ctx context.Context, w write, n NewUser) (name string, _ UserVie
 	return u.Name, viewOf(u), w.to.Accounts.PutUser(ctx, w.who, u, true)
 }
 
-func listUsers(ctx context.Context, b service.Services) ([]UserView, error) {
+func listUsers(ctx context.Context, b service.Services, _ record.Range) ([]UserView, error) {
 	users, err := b.Accounts.Users(ctx)
 	list := make([]UserView, len(users))
 	for i, u := range users {

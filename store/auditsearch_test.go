@@ -39,7 +39,7 @@ func TestAuditFindsARareUser(t *testing.T) {
 	}
 }
 
-func TestAuditForNodeLeavesOutOnlyOtherNodes(t *testing.T) {
+func TestNarrowedAuditLeavesOutEmptyEntries(t *testing.T) {
 	entries := [][]string{{"nodes/n1"}, {"nodes/n10"}, {"nodes/n2", "nodes/n1"}, {"nodes/n2", "monitors/m"}, {}, {"scopes/n2"}}
 	s := open(t, t.TempDir())
 	write(t, s, Applied{Index: 5, NextEvent: 1}, func(tx *Tx) (err error) {
@@ -52,34 +52,18 @@ func TestAuditForNodeLeavesOutOnlyOtherNodes(t *testing.T) {
 		}
 		return err
 	})
-	page, err := access.List(t.Context(), recordReader{s}, access.Query{ForNode: "n1", From: at(5)})
+	narrow := func(doc []byte, e *access.Entry) error {
+		err := json.Unmarshal(doc, e)
+		e.Changes = slices.DeleteFunc(e.Changes, func(c access.Change) bool { return c.Object != "nodes/n1" })
+		return err
+	}
+	page, err := access.List(t.Context(), recordReader{s}, access.Query{Narrow: narrow, From: at(5)})
 	noError(t, err)
 	var got []uint64
 	for _, e := range page.Entries {
 		got = append(got, e.ID)
 	}
-	if !slices.Equal(got, []uint64{6, 4, 3, 1}) {
+	if !slices.Equal(got, []uint64{3, 1}) {
 		t.Errorf("got %v", got)
-	}
-}
-
-func TestAuditForNodeReadsTheStructure(t *testing.T) {
-	docs := []string{
-		`{"changes":[{"after":{"object":"nodes/n1"},"object":"nodes/n2"}],"member":"a","id":1,"at":"2027-01-01T00:00:00Z"}`,
-		`{"id":2,"at":"2027-01-01T00:00:00Z","member":"a","changes":[{"object":"nodes\/n1"},{"object":"nodes/n2"}]}`,
-		`{"id":3,"at":"2027-01-01T00:00:00.5Z","member":"a","changes":[{"object":"nodes/n2","after":{"object":"nodes/n1"}}]}`,
-		`{"id":4,"at":"2027-01-01T00:00:01Z","member":"a","changes":[{"\u006fbject":"monitors/m"}]}`,
-	}
-	s := open(t, t.TempDir())
-	write(t, s, Applied{Index: 5, NextEvent: 1}, func(tx *Tx) (err error) {
-		for i := 0; err == nil && i < len(docs); i++ {
-			err = putDoc(tx.c, "audit change", fmt.Sprintf("%016x", i+1), json.RawMessage(docs[i]))
-		}
-		return err
-	})
-	page, err := access.List(t.Context(), recordReader{s}, access.Query{ForNode: "n1"})
-	noError(t, err)
-	if len(page.Entries) != 2 || page.Entries[0].ID != 4 || page.Entries[1].ID != 2 {
-		t.Errorf("got %+v", page.Entries)
 	}
 }

@@ -36,5 +36,10 @@ func (tx *Tx) raiseFormat(encoded []byte) error {
 			return err
 		}
 	}
+	if v >= clusterversion.V9 {
+		if err := createTables(context.Background(), tx.c, verdictSchema); err != nil {
+			return err
+		}
+	}
 	return setMeta(tx.c, "written_by", clusterversion.Release(v))
 }

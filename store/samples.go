@@ -92,7 +92,9 @@ func seriesQuery(f samples.Filter) string {
 	if f.Node != "" {
 		sql += " AND node = ?3"
 	}
-	if f.Name != "" {
+	if f.Name == verdictName && f.Own && f.Monitor != "" { // a partial index needs the name in the statement
+		sql += " AND name = '" + verdictName + "' AND monitor = ?5"
+	} else if f.Name != "" {
 		sql += " AND name = ?4"
 	}
 	if f.NodeOrLabel == "" {

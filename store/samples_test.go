@@ -72,3 +72,30 @@ func TestSeriesByNodeUseIndexes(t *testing.T) {
 		}
 	}
 }
+
+func TestVerdictsOfAMonitorUseTheirIndex(t *testing.T) {
+	s := open(t, t.TempDir())
+	amend(t, s, func(tx *Tx) error { return tx.PutState(clusterversion.StateName, clusterversion.Encode(clusterversion.V9)) })
+	stored := []samples.Series{
+		{ID: 1, Name: verdictName, Node: "web", Monitor: "a", Type: "monitor"},
+		{ID: 2, Name: verdictName, Node: "web", Monitor: "b", Type: "monitor"},
+		{ID: 3, Name: verdictName, Node: "web", Monitor: "a"},
+	}
+	amend(t, s, func(tx *Tx) error { return tx.WriteSamples(&samples.Change{Series: stored}) })
+	filter := samples.Filter{Name: verdictName, Monitor: "a", Own: true}
+	var got []uint32
+	noError(t, sampleReader{s}.Series(t.Context(), filter, func(found samples.Series) error {
+		got = append(got, found.ID)
+		return nil
+	}))
+	var plan string
+	noError(t, s.read(t.Context(), func(ctx context.Context, c *litedb.Conn) error {
+		return c.Query(ctx, func(r litedb.Row) error {
+			plan += r.Text(3)
+			return nil
+		}, "EXPLAIN QUERY PLAN "+regexp.MustCompile(`\?\d`).ReplaceAllString(seriesQuery(filter), "'$0'"))
+	}))
+	if !slices.Equal(got, []uint32{1}) || !strings.Contains(plan, "USING INDEX verdicts_by_monitor") {
+		t.Errorf("got %v by %s", got, plan)
+	}
+}

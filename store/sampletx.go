@@ -35,6 +35,12 @@ const hasNodeLabel = `(instr(key, 'node="') > 0)`
 // the planner prefers this index to series_by_name.
 const nodeLabelSchema = "CREATE INDEX IF NOT EXISTS series_with_node_label ON series (" + hasNodeLabel + ", name) WHERE " + hasNodeLabel + " = 1;"
 
+// verdictName is that of the series from which availability is worked out.
+const verdictName = "monitor_up"
+
+// verdictSchema finds those series of one monitor. It leaves out all others, which are far more.
+const verdictSchema = "CREATE INDEX IF NOT EXISTS verdicts_by_monitor ON series (name, monitor) WHERE name = '" + verdictName + "';"
+
 // WriteSamples applies a change to the stored metrics.
 func (tx *Tx) WriteSamples(c *samples.Change) error {
 	tx.wroteSamples = true

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
@@ -21,6 +22,11 @@ func (s *Store) Trigger(ctx context.Context, name string) (futago.Trigger, error
 // TriggerStates returns how far all triggers have come, in the order of their names.
 func (s *Store) TriggerStates(ctx context.Context) ([]futago.TriggerState, error) {
 	return readDocs[futago.TriggerState](ctx, s, classTriggerAt)
+}
+
+// TriggerState returns the state of one trigger, and whether it has one.
+func (s *Store) TriggerState(ctx context.Context, name string) (futago.TriggerState, bool, error) {
+	return record.Class[futago.TriggerState](classTriggerAt).Get(ctx, s.Records(), name)
 }
 
 // Triggers returns all triggers in the order of their names.
@@ -84,4 +90,18 @@ func (tx *Tx) FileMark(trigger, journal string) (uint64, error) {
 // PutFileMark stores what FileMark returns.
 func (tx *Tx) PutFileMark(trigger, journal string, number uint64) error {
 	return putDoc(tx.c, classFileMark, fileMark(trigger, journal), number)
+}
+
+// StatesOfTriggers returns the states that some triggers have.
+func (s *Store) StatesOfTriggers(ctx context.Context, names ...string) (states []futago.TriggerState, _ error) {
+	for _, name := range names {
+		state, found, err := s.TriggerState(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		if found {
+			states = append(states, state)
+		}
+	}
+	return states, nil
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/timeline"
 )
 
@@ -48,7 +49,7 @@ func (c *console) nextStarts(ctx context.Context) (list []nextStart) {
 	if !c.reads("triggers") {
 		return nil
 	}
-	triggers, _ := reader.Triggers(ctx) // the schedule's page reports the error
+	triggers, _ := reader.Triggers(ctx, record.Range{}) // the schedule's page reports the error
 	for i := range triggers {
 		if t := &triggers[i]; !t.Next.IsZero() && !t.Disabled {
 			list = append(list, nextStart{t.Start.Unit, t.Next})

@@ -123,13 +123,13 @@ func (f formatter) act(parts []timeline.Entry) string {
 	return strings.Join(words, "; ")
 }
 
-// Changes returns the objects of a request. Only the first keep their diffs, which the audit trail has too.
+// Changes returns the objects of a request. Only the first get their diffs, which the audit trail has too.
 func (e *timelineRow) Changes() []*timelineRow {
 	rows := make([]*timelineRow, len(e.Parts))
 	for i := range e.Parts {
 		rows[i] = &timelineRow{Entry: e.Parts[i]}
-		if i >= maxPartDiffs {
-			rows[i].Diff = nil
+		if i < maxPartDiffs {
+			rows[i].Diff = timeline.Diff(*e.Parts[i].Change)
 		}
 	}
 	return rows
@@ -139,7 +139,7 @@ func (e *timelineRow) Changes() []*timelineRow {
 func (e *timelineRow) partsText() string {
 	lines := []string{e.Act}
 	for i := range e.Parts {
-		lines = append(append(lines, e.Parts[i].Subject), e.Parts[i].Diff...)
+		lines = append(append(lines, e.Parts[i].Subject), timeline.Diff(*e.Parts[i].Change)...)
 	}
 	return strings.Join(lines, "\n")
 }

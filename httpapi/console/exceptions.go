@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -86,7 +87,7 @@ func (b *alertBody) Actions() itemActions {
 }
 
 func (c *console) exceptionsOf(ctx context.Context, nodes *node.Index, node futago.FacilityID) ([]monitoring.Exception, error) {
-	monitors, err := service.All(ctx, c.o.Services.Objects, monitoring.Monitors)
+	monitors, err := service.Within(ctx, c.o.Services.Objects, monitoring.Monitors, resource.On(monitoring.Monitors, nodes.Places(node)...))
 	list := []monitoring.Exception{}
 	for i := range monitors {
 		list = append(list, monitoring.Exceptions{Monitor: &monitors[i], Nodes: nodes, Node: node}.List()...)

@@ -121,7 +121,7 @@ func (c *console) namesOf(ctx context.Context, who Caller, kind string, tr forma
 		if !c.reads(kind) {
 			return nil, nil
 		}
-		units, err := c.o.Services.Jobs.JobUnits(ctx)
+		units, err := c.o.Services.Jobs.JobUnits(ctx, record.Range{})
 		for _, u := range units {
 			list = append(list, suggestion{Name: string(u.ID), Detail: u.Name, URL: "/jobs/" + string(u.ID)})
 		}
@@ -131,7 +131,7 @@ func (c *console) namesOf(ctx context.Context, who Caller, kind string, tr forma
 		if !c.reads(kind) {
 			return nil, nil
 		}
-		triggers, err := reader.Triggers(ctx)
+		triggers, err := reader.Triggers(ctx, record.Range{})
 		for i := range triggers {
 			list = append(list, objectSuggestion(kind, triggers[i].Name))
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 const (
@@ -149,7 +150,7 @@ func (c *console) schedulePage(w http.ResponseWriter, r *http.Request, who Calle
 	v, now := r.URL.Query(), c.localNow(r)
 	days, _ := strconv.Atoi(v.Get("days")) // else one
 	from, errFrom := parseTime(typed(v.Get("from")), now)
-	all, err := reader.Triggers(r.Context())
+	all, err := reader.Triggers(r.Context(), record.Range{})
 	if err = cmp.Or(errFrom, err); err != nil {
 		return err
 	}

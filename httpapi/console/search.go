@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 // Limits of the global search.
@@ -95,7 +96,7 @@ func (c *console) stateNames(ctx context.Context, kind, text string) (list []sug
 			list = []suggestion{{Name: s.ID, Detail: string(s.Unit), URL: "/sessions/" + url.PathEscape(s.ID)}}
 		}
 	case kind == "inner-jobs" && c.reads("jobs") && len(text) >= minDeepSearch:
-		heads, _ := c.o.Services.Jobs.JobUnits(ctx)
+		heads, _ := c.o.Services.Jobs.JobUnits(ctx, record.Range{})
 		for _, head := range heads[:min(len(heads), searchedUnits)] {
 			if unit, err := c.o.Services.Jobs.JobUnit(ctx, head.ID); err == nil {
 				list = append(list, innerJobs(head.ID, unit.Jobs)...)

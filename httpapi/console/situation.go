@@ -24,8 +24,15 @@ func (c *console) shareSituations() {
 	}
 }
 
-// pageSituations reads each kind at most once for a page.
+// readSingly is for how many objects of a kind a whole page reads only what belongs to each.
+const readSingly = 4
+
+// pageSituations reads the situations of a page's first objects one by one, and then each kind at most once.
 type pageSituations struct {
+	// single has those readings, and readOne makes one. It is nil for a live update, which shares its reading.
+	single  map[situation.Kind]map[string]func() (*situation.Site, error)
+	readOne func(situation.Kind, string) (*situation.Site, error)
+
 	sites     map[situation.Kind]func() (*situation.Site, error)
 	attribute func([]situation.Condition) error
 }
@@ -42,7 +49,30 @@ func (c *console) situationsFor(r *http.Request) *pageSituations {
 		})
 	}
 	s.attribute = func(list []situation.Condition) error { return situation.Attribute(ctx, c.o.Situations(ctx), list) }
+	if whole {
+		s.single = map[situation.Kind]map[string]func() (*situation.Site, error){}
+		s.readOne = func(kind situation.Kind, name string) (*situation.Site, error) {
+			c.situations[kind].expire() // no live update may be older than the page
+			return situation.Read(ctx, c.o.Situations(ctx), kind, name)
+		}
+	}
 	return s
+}
+
+// siteOf returns a reading that has an object.
+func (s *pageSituations) siteOf(kind situation.Kind, name string) (*situation.Site, error) {
+	read := s.single[kind][name]
+	if read == nil && s.readOne != nil && len(s.single[kind]) < readSingly {
+		read = sync.OnceValues(func() (*situation.Site, error) { return s.readOne(kind, name) })
+		if s.single[kind] == nil {
+			s.single[kind] = map[string]func() (*situation.Site, error){}
+		}
+		s.single[kind][name] = read
+	}
+	if read == nil {
+		read = s.sites[kind]
+	}
+	return read()
 }
 
 // situationView is what the templates situation and situation-notes draw.
@@ -110,7 +140,7 @@ func (p page) situationOf(kind situation.Kind, name string, attributed bool) sit
 	if p.situations == nil || p.situations.sites[kind] == nil {
 		return v
 	}
-	site, err := p.situations.sites[kind]()
+	site, err := p.situations.siteOf(kind, name)
 	if err != nil {
 		v.Unread = asError(err)
 		return v

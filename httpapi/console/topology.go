@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -19,7 +20,8 @@ func (c *console) topologyOf(ctx context.Context, x *node.Index, id futago.Facil
 	if !c.reads("dependencies") {
 		return t
 	}
-	dependencies, _ := service.All(ctx, c.o.Services.Objects, alert.Dependencies) // without them, no links are drawn
+	around := resource.Referring(resource.ClassFacility, x.Places(id)...)
+	dependencies, _ := service.Within(ctx, c.o.Services.Objects, alert.Dependencies, around) // without them, no links are drawn
 	nodesOf := func(places []futago.FacilityID) (nodes []futago.FacilityID) {
 		for _, place := range places {
 			nodes = append(nodes, x.Nodes(place)...)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/situation"
 )
 
@@ -74,10 +75,10 @@ func (c *console) recentSessions(ctx context.Context, unit futago.JobID, limit i
 	return list, err
 }
 
-func (c *console) triggersByUnit(ctx context.Context) (map[futago.JobID][]futago.TriggerStatus, error) {
+func (c *console) triggersByUnit(ctx context.Context, within record.Range) (map[futago.JobID][]futago.TriggerStatus, error) {
 	byUnit := map[futago.JobID][]futago.TriggerStatus{}
 	reader := c.o.Services.Jobs
-	all, err := reader.Triggers(ctx)
+	all, err := reader.Triggers(ctx, within)
 	for _, t := range all {
 		byUnit[t.Start.Unit] = append(byUnit[t.Start.Unit], t)
 	}
@@ -110,8 +111,8 @@ type unitsBody struct {
 
 func (c *console) unitsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	ctx, v := r.Context(), r.URL.Query()
-	heads, errUnits := c.o.Services.Jobs.JobUnits(ctx)
-	triggers, err := c.triggersByUnit(ctx)
+	heads, errUnits := c.o.Services.Jobs.JobUnits(ctx, record.Range{})
+	triggers, err := c.triggersByUnit(ctx, record.Range{})
 	if err = cmp.Or(errUnits, err); err != nil {
 		return err
 	}

@@ -163,7 +163,7 @@ func (c *console) unit(ctx context.Context, r *http.Request, f formatter, id fut
 	if b.Owed, err = c.workOfUnit(ctx, id); err != nil || r.Header.Get(partHeader) == "unfinished" {
 		return b, err
 	}
-	triggers, err := c.triggersByUnit(ctx)
+	triggers, err := c.triggersByUnit(ctx, resource.Referring(resource.ClassJobUnit, id))
 	if err != nil {
 		return b, err
 	}

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tidwall/gjson"
-
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
@@ -78,15 +76,16 @@ type Query struct {
 
 	From time.Time `query:"from"`
 	To   time.Time `query:"to" doc:"Exclusive."`
-	// ForNode leaves out the entries that change nothing but other nodes. It is for the timeline.
-	ForNode futago.FacilityID
+	// Narrow, if set, decodes a stored entry with only the changes of interest. An entry without any is left out.
+	// It is for the timeline.
+	Narrow func(doc []byte, e *Entry) error
 }
 
 func (q Query) selects(e *Entry) bool {
 	if e.At.Before(q.From) || !q.To.IsZero() && !e.At.Before(q.To) {
 		return false
 	}
-	if q.ForNode != "" && len(e.Changes) == 0 {
+	if q.Narrow != nil && len(e.Changes) == 0 {
 		return false
 	}
 	return cmp.Or(q.Who, e.Who) == e.Who && cmp.Or(q.Outcome, e.Outcome) == e.Outcome && (strings.Contains(e.Request, q.Object) ||
@@ -122,19 +121,12 @@ func (q Query) newest(ctx context.Context, r record.Reader, within record.Range)
 	return list, cmp.Or(err, failure)
 }
 
-// decode reads only the ID and the time of an entry that ForNode leaves out.
+// decode reads a stored entry.
 func (q Query) decode(doc []byte, e *Entry) error {
-	if q.ForNode == "" || slices.ContainsFunc(gjson.GetBytes(doc, "changes.#.object").Array(), q.mayConcernNode) {
-		return json.Unmarshal(doc, e)
+	if q.Narrow != nil {
+		return q.Narrow(doc, e)
 	}
-	e.ID = gjson.GetBytes(doc, "id").Uint()
-	return e.At.UnmarshalText([]byte(gjson.GetBytes(doc, "at").Str))
-}
-
-// mayConcernNode reports whether the object of a change is ForNode, or is not a node.
-func (q Query) mayConcernNode(object gjson.Result) bool {
-	node, isNode := strings.CutPrefix(object.Str, "nodes/")
-	return !isNode || node == string(q.ForNode)
+	return json.Unmarshal(doc, e)
 }
 
 // start returns the cursor from which a query is searched.
@@ -158,7 +150,14 @@ func List(ctx context.Context, r record.Reader, q Query) (Page, error) {
 		return Page{}, err
 	}
 	page := Page{Entries: []Entry{}, Next: before}
-	for scanned := 0; scanned < maxScanBytes; {
+	scanned := 0
+	if narrow := q.Narrow; narrow != nil { // what it leaves out was read too
+		q.Narrow = func(doc []byte, e *Entry) error {
+			scanned += len(doc)
+			return narrow(doc, e)
+		}
+	}
+	for scanned < maxScanBytes {
 		within := record.Range{Descending: true, Limit: scanStep}
 		if page.Next > 0 {
 			within.Before = docName(page.Next)
@@ -175,7 +174,10 @@ func List(ctx context.Context, r record.Reader, q Query) (Page, error) {
 			if len(page.Entries) == cmp.Or(q.Limit, 100) {
 				return page, nil
 			}
-			page.Next, scanned = e.ID, scanned+e.size()
+			page.Next = e.ID
+			if q.Narrow == nil {
+				scanned += e.size()
+			}
 			if q.selects(&e) {
 				page.Entries = append(page.Entries, e)
 			}

@@ -61,7 +61,11 @@ func Protections(ctx context.Context, r record.Reader, nodes *node.Index, a *Ale
 		return nil, nil
 	}
 	routes, errRoutes := Routes.All(ctx, r)
-	silences, errSilences := Silences.All(ctx, r)
+	silence, isSilenced, errSilences := Silences.Records().Get(ctx, r, a.WithheldBy) // only its end is needed
+	var silences []Silence
+	if isSilenced {
+		silences = []Silence{silence}
+	}
 	dependencies, errDependencies := Dependencies.All(ctx, r)
 	hosts, errHosts := GroupHosts.Scan(ctx, r, record.Range{})
 	used, errUsage := classUsage.Scan(ctx, r, record.Range{})

@@ -78,17 +78,12 @@ type Manager struct {
 	services  *services
 	endpoint  *task.View[*access.Endpoint]
 
-	space         spaceState
-	editing       chan struct{} // held during a change of configuration
-	dangling      catalog.Dangling
-	faults        catalog.Faults
-	listedTargets catalog.ListedTargets
-	jobMistakes   catalog.JobMistakes
-	origins       catalog.DoubtfulOrigins
-	budget        *catalog.Budget
-	secrets       catalog.Secrets
-	contact       atomic.Pointer[time.Time]  // when a leader was last known
-	leadership    atomic.Pointer[leadership] // nil while this manager does not lead
+	space      spaceState
+	editing    chan struct{} // held during a change of configuration
+	reviews    catalog.Reviews
+	budget     *catalog.Budget
+	contact    atomic.Pointer[time.Time]  // when a leader was last known
+	leadership atomic.Pointer[leadership] // nil while this manager does not lead
 
 	agentCA *member.AgentCA
 	agents  *agents.List

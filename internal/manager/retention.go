@@ -90,14 +90,9 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 	if err != nil {
 		return
 	}
-	clusterfact.AdviseText(st, m.dangling.Report(ctx, s.replica)...)
-	m.faults.Report(ctx, s.replica, st)
-	m.listedTargets.Report(ctx, s.replica, st)
-	m.jobMistakes.Report(ctx, s.replica, st)
-	m.origins.Report(ctx, s.replica, st)
+	m.reviews.Report(ctx, s.replica, st)
 	st.Budget = m.budget.Use(ctx, s.replica)
 	clusterfact.AdviseText(st, catalog.Exceeded(st.Budget)...)
-	m.secrets.Report(ctx, s.replica, m.dir.Keys(), st)
 	ends, _ := enddates.Next(ctx, s.replica.Records()) // the replica's failure has its own finding
 	for _, end := range ends {
 		clusterfact.Advise(st, end)

@@ -47,7 +47,7 @@ type Query struct {
 	On      string `query:"on" maxLength:"64" doc:"A node or scope."`
 	After   string `query:"after" maxLength:"130" doc:"The previous page's next."`
 	Limit   int    `query:"limit" minimum:"1" maximum:"1000" default:"200"`
-	// Summary asks for only [Page.Summary], without filters. It is for the console.
+	// Summary asks for only [Page.Summary], without pages. It is for the console.
 	Summary bool
 }
 

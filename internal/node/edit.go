@@ -285,8 +285,8 @@ func (e *Edit) checkSize(affected int) error {
 // checkPlace judges a scope's members, and its way to the top.
 func (e *Edit) checkPlace(s *futago.Scope) error {
 	members := s.Nodes
-	if e.scopes[s.ID] == nil && len(e.gone) == 0 {
-		members = nil // unaffected by this edit
+	if e.scopes[s.ID] == nil {
+		members = nil // a removed node leaves its scopes, which are then among the edit's own
 	}
 	for _, id := range members {
 		if e.node(id) == nil {

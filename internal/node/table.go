@@ -10,7 +10,7 @@ import (
 
 const shards = 256
 
-// shardSeed only places keys. A table cannot be iterated, so no result depends on it.
+// shardSeed only places keys. No result depends on it.
 var shardSeed = maphash.MakeSeed()
 
 // table is a copy-on-write map: a fork shares each shard until it first writes to it.

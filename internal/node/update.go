@@ -31,6 +31,7 @@ func (x *Index) Updated(c futago.RepositoryChange, revision uint64, at time.Time
 	next.revision, next.changedAt, next.cache = revision, at, &cache{members: map[futago.FacilityID]idList{}}
 	next.replaceNodes(nodes)
 	next.replaceScopes(scopes)
+	next.keepMembers(x, nodes, scopes)
 	return &next
 }
 

@@ -60,6 +60,10 @@ type Catalog struct {
 	Kinds  []Kind
 	Reader record.Reader
 	Keys   Keys
+	// Find answers from the index of the stored objects.
+	Find Finder
+	// Planned, if set, returns the writes that Reader shows and the index lacks.
+	Planned func() []record.Doc
 	// Facility reports whether a node or scope exists.
 	Facility func(ctx context.Context, id futago.FacilityID) (bool, error)
 	// Now decides which objects have ended.
@@ -111,10 +115,53 @@ func (c Catalog) stored(ctx context.Context, k Kind, name string) (json.RawMessa
 
 // List returns objects in the order of their names.
 func (c Catalog) List(ctx context.Context, k Kind, r record.Range) ([]Object, error) {
-	docs, err := c.Reader.Scan(ctx, k.Describe().Class, r)
+	docs, err := c.Select(ctx, k, r)
 	list := make([]Object, len(docs))
 	for i := 0; err == nil && i < len(docs); i++ {
 		list[i], err = shown(k, docs[i].Name, docs[i].Value)
+	}
+	return list, err
+}
+
+// Select returns the stored objects of a kind in a range. If that has names or references, it reads no others.
+func (c Catalog) Select(ctx context.Context, k Kind, within record.Range) (docs []record.Doc, _ error) {
+	class := k.Describe().Class
+	if within.Names == nil && within.Referring == nil {
+		return c.Reader.Scan(ctx, class, within)
+	}
+	names := slices.Clone(within.Names)
+	if within.Referring != nil {
+		targets := make([]Target, len(within.Referring))
+		for i, key := range within.Referring {
+			targets[i] = Target(key)
+		}
+		found, err := c.view().candidates(ctx, Referrers(targets...))
+		if err != nil {
+			return nil, err
+		}
+		names = found[class]
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		doc, err := c.Reader.Get(ctx, class, name)
+		if err != nil {
+			return nil, err
+		}
+		if doc != nil {
+			docs = append(docs, record.Doc{Class: class, Name: name, Value: doc})
+		}
+	}
+	return docs, nil
+}
+
+// Selected is [Catalog.Select] with decoded objects. Their secrets are sealed.
+func Selected[T any](ctx context.Context, c Catalog, k *Declaration[T], within record.Range) ([]T, error) {
+	docs, err := c.Select(ctx, k, within)
+	list := make([]T, len(docs))
+	for i, d := range docs {
+		if err := json.Unmarshal(d.Value, &list[i]); err != nil {
+			return nil, fmt.Errorf("%s %q: %w", d.Class, d.Name, err)
+		}
 	}
 	return list, err
 }
@@ -226,11 +273,18 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 	if err != nil || (added == 0 || info.Limit == Unlimited) && !k.JSON().validatesAll() {
 		return writes, out, err
 	}
+	limit := c.Request.Usable(int64(info.Limit))
+	if !k.JSON().validatesAll() {
+		names, err := after.docsWithin(ctx, k, record.Range{OnlyNames: true})
+		if err != nil || int64(len(names)) <= limit {
+			return writes, out, err
+		}
+	}
 	all, err := after.docs(ctx, k)
 	if err != nil {
 		return nil, out, err
 	}
-	if limit := c.Request.Usable(int64(info.Limit)); added > 0 && int64(len(all)) > limit {
+	if added > 0 && int64(len(all)) > limit {
 		if n := len(slices.DeleteFunc(slices.Clone(all), func(d record.Doc) bool { return !k.JSON().counts(d.Value, c.Now) })); n > info.Limit {
 			return nil, out, futago.Errorf(futago.CodeInvalid, "there would be %d %s; the limit is %d", n, info.Plural, info.Limit)
 		} else if int64(n) > limit {

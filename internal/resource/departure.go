@@ -3,6 +3,7 @@ package resource
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -80,7 +81,7 @@ func (c Catalog) Departures(ctx context.Context, list []Departure, change Change
 	for _, d := range list {
 		users[Target{ClassFacility, string(d.Scope)}] = nil
 	}
-	links, err := c.view().links(ctx, func(r Ref) (bool, error) {
+	links, err := c.view().links(ctx, Referrers(slices.Collect(maps.Keys(users))...), func(r Ref) (bool, error) {
 		_, affected := users[r.Target()]
 		return affected, nil
 	})

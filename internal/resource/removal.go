@@ -13,12 +13,8 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 )
 
-const (
-	// maxNamed is how many users a refusal names.
-	maxNamed = 10
-	// maxNeedles is up to how many lost names are searched in the JSON before decoding it.
-	maxNeedles = 16
-)
+// maxNamed is how many users a refusal names.
+const maxNamed = 10
 
 // loss is an object that a change removes.
 type loss struct {
@@ -86,30 +82,10 @@ func (r *removal) lose(ctx context.Context, objects []consequence) error {
 	return nil
 }
 
-// mayRefer is a quick test that spares decoding most objects.
-func (r *removal) mayRefer() func(doc []byte) bool {
-	var needles [][]byte
-	for t := range r.lost {
-		name, _, _ := strings.Cut(t.Name, "/")
-		if needle := []byte(name); !slices.ContainsFunc(needles, func(n []byte) bool { return bytes.Equal(n, needle) }) {
-			needles = append(needles, needle)
-		}
-		if len(needles) > maxNeedles {
-			return func([]byte) bool { return true }
-		}
-	}
-	return func(doc []byte) bool {
-		return slices.ContainsFunc(needles, func(n []byte) bool { return bytes.Contains(doc, n) })
-	}
-}
-
 // affected returns the objects that refer to a lost target.
 func (r *removal) affected(ctx context.Context) (list []consequence, _ error) {
-	mayRefer := r.mayRefer()
-	err := r.view(r.deletions...).eachReferrer(ctx, func(k Kind, d record.Doc) (err error) {
-		if !mayRefer(d.Value) {
-			return nil
-		}
+	ask := Referrers(slices.Collect(maps.Keys(r.lost))...)
+	err := r.view(r.deletions...).eachReferrer(ctx, ask, func(k Kind, d record.Doc) (err error) {
 		c := consequence{kind: k, doc: d, effect: -1}
 		c.doc.Value, err = k.JSON().detach(d.Value, func(ref Ref) {
 			if l, lost := r.lost[ref.Target()]; lost && !ref.Pattern {
@@ -204,7 +180,7 @@ func (r *removal) unmatched(ctx context.Context, writes []record.Doc) (notes []s
 		return nil, nil
 	}
 	after := r.view(writes...)
-	links, err := after.links(ctx, func(ref Ref) (bool, error) {
+	links, err := after.links(ctx, Referrers(lost...), func(ref Ref) (bool, error) {
 		if !ref.Pattern || !slices.ContainsFunc(lost, ref.Matches) {
 			return false, nil
 		}
@@ -337,7 +313,7 @@ func (c Catalog) brokenBy(ctx context.Context, k Kind, writes []record.Doc) (not
 	if len(lost) == 0 {
 		return nil, nil
 	}
-	links, err := c.view(writes...).links(ctx, func(r Ref) (bool, error) { return lost[r.Target()], nil })
+	links, err := c.view(writes...).links(ctx, Referrers(slices.Collect(maps.Keys(lost))...), func(r Ref) (bool, error) { return lost[r.Target()], nil })
 	for _, l := range links {
 		notes = append(notes, consequence{effect: Broken, link: l}.String())
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record/recordtest"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/resourcetest"
 )
 
 type thing struct {
@@ -54,6 +55,7 @@ func set(docs ...string) (c resource.Change) {
 func TestCatalog(t *testing.T) {
 	log := &recordtest.Memory{}
 	c := resource.Catalog{Kinds: []resource.Kind{things}, Reader: log, Keys: &hexKeys{}}
+	c.Find = resourcetest.Finder(c.Kinds, log)
 	for _, step := range []struct {
 		change resource.Change
 		want   string

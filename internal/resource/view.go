@@ -1,9 +1,9 @@
 package resource
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
+	"maps"
 	"path"
 	"slices"
 
@@ -16,14 +16,14 @@ type view struct {
 	Catalog
 	writes  map[Target]json.RawMessage // nil removes
 	order   []Target
-	names   map[string]map[string]bool // by class, read on demand
 	assumed []Target
-	// mention, if set, is a text that every referrer of interest contains.
-	mention []byte
+	// unindexed has the objects that are planned or written, and provided has their names and aliases.
+	unindexed map[Target]json.RawMessage
+	provided  map[Target]bool
 }
 
 func (c Catalog) view(writes ...record.Doc) *view {
-	v := &view{Catalog: c, writes: map[Target]json.RawMessage{}, names: map[string]map[string]bool{}}
+	v := &view{Catalog: c, writes: map[Target]json.RawMessage{}}
 	for _, w := range writes {
 		t := Target{w.Class, w.Name}
 		v.writes[t], v.order = w.Value, append(v.order, t)
@@ -53,9 +53,6 @@ func (v *view) docsWithin(ctx context.Context, k Kind, within record.Range) (all
 
 // namesOf returns all names of a class, which may be an alias of several kinds.
 func (v *view) namesOf(ctx context.Context, class string) (map[string]bool, error) {
-	if names := v.names[class]; names != nil {
-		return names, nil
-	}
 	names := map[string]bool{}
 	for _, k := range v.Kinds {
 		info := k.Describe()
@@ -80,7 +77,6 @@ func (v *view) namesOf(ctx context.Context, class string) (map[string]bool, erro
 			}
 		}
 	}
-	v.names[class] = names
 	return names, nil
 }
 
@@ -91,9 +87,8 @@ func (v *view) exists(ctx context.Context, t Target) (bool, error) {
 	if t.Class == ClassFacility {
 		return v.Facility(ctx, futago.FacilityID(t.Name))
 	}
-	if v.names[t.Class] != nil || slices.ContainsFunc(v.Kinds, func(k Kind) bool { return k.Describe().Alias == t.Class }) {
-		names, err := v.namesOf(ctx, t.Class)
-		return names[t.Name], err
+	if slices.ContainsFunc(v.Kinds, func(k Kind) bool { return k.Describe().Alias == t.Class }) {
+		return v.isProvided(ctx, Ref{Class: t.Class, Name: t.Name})
 	}
 	doc, err := v.Reader.Get(ctx, t.Class, t.Name)
 	return doc != nil, err
@@ -105,37 +100,102 @@ func (v *view) resolves(ctx context.Context, r Ref) (bool, error) {
 	} else if !r.Pattern {
 		return v.exists(ctx, r.Target())
 	}
-	names, err := v.namesOf(ctx, r.Class)
-	for name := range names {
-		if r.Matches(Target{r.Class, name}) {
-			return true, nil
-		}
-	}
-	return false, err
+	return v.isProvided(ctx, r)
 }
 
-// eachReferrer visits the objects that can have references.
-func (v *view) eachReferrer(ctx context.Context, visit func(Kind, record.Doc) error) error {
-	for _, k := range v.Kinds {
-		if !k.JSON().refers() {
-			continue
-		}
-		docs, err := v.docsWithin(ctx, k, record.Range{Containing: string(v.mention)})
-		for i := 0; err == nil && i < len(docs); i++ {
-			if bytes.Contains(docs[i].Value, v.mention) {
-				err = visit(k, docs[i])
+// changed returns the objects of which the index has another version. A removed one has no value.
+func (v *view) changed() map[Target]json.RawMessage {
+	if v.unindexed == nil {
+		v.unindexed = map[Target]json.RawMessage{}
+		if v.Planned != nil {
+			for _, w := range v.Planned() {
+				v.unindexed[Target{w.Class, w.Name}] = w.Value
 			}
 		}
+		maps.Copy(v.unindexed, v.writes)
+	}
+	return v.unindexed
+}
+
+// providedByChanges returns the names and aliases of the changed objects.
+func (v *view) providedByChanges() (map[Target]bool, error) {
+	if v.provided != nil {
+		return v.provided, nil
+	}
+	provided := map[Target]bool{}
+	for object, doc := range v.changed() {
+		k := v.KindOf(record.Doc{Class: object.Class, Name: object.Name})
+		if k == nil || doc == nil {
+			continue
+		}
+		targets, err := k.JSON().Provides(object.Name, doc)
 		if err != nil {
-			return err
+			return nil, err
+		}
+		for _, t := range targets {
+			provided[t] = true
+		}
+	}
+	v.provided = provided
+	return provided, nil
+}
+
+// isProvided reports whether a reference leads to the name or an alias of an object.
+func (v *view) isProvided(ctx context.Context, r Ref) (bool, error) {
+	provided, err := v.providedByChanges()
+	if err != nil || !r.Pattern && provided[r.Target()] {
+		return err == nil, err
+	}
+	if r.Pattern && slices.ContainsFunc(slices.Collect(maps.Keys(provided)), r.Matches) {
+		return true, nil
+	}
+	stored, err := v.Find(ctx, providersOf(r, len(v.changed())+1))
+	return slices.ContainsFunc(stored, func(object Target) bool {
+		_, isChanged := v.changed()[object]
+		return !isChanged
+	}), err
+}
+
+// candidates returns the names of the objects that a question selects, and of the changed ones, by class.
+func (v *view) candidates(ctx context.Context, ask Question) (map[string][]string, error) {
+	found, err := v.Find(ctx, ask)
+	names := map[string][]string{}
+	for _, object := range sortedSet(slices.AppendSeq(found, maps.Keys(v.changed()))) {
+		names[object.Class] = append(names[object.Class], object.Name)
+	}
+	return names, err
+}
+
+// eachReferrer visits the objects that a question selects, and the changed ones.
+func (v *view) eachReferrer(ctx context.Context, ask Question, visit func(Kind, record.Doc) error) error {
+	names, err := v.candidates(ctx, ask)
+	if err != nil {
+		return err
+	}
+	for _, k := range v.Kinds {
+		info := k.Describe()
+		for _, name := range names[info.Class] {
+			if !k.JSON().refers() || !info.Stores(info.Class, name) {
+				continue
+			}
+			doc, isChanged := v.changed()[Target{info.Class, name}]
+			if !isChanged {
+				doc, err = v.Reader.Get(ctx, info.Class, name)
+			}
+			if err == nil && doc != nil {
+				err = visit(k, record.Doc{Class: info.Class, Name: name, Value: doc})
+			}
+			if err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
-// links returns the stored references that keep selects, in the order of the kinds.
-func (v *view) links(ctx context.Context, keep func(Ref) (bool, error)) (list []Link, _ error) {
-	err := v.eachReferrer(ctx, func(k Kind, d record.Doc) error {
+// links returns the references that keep selects, in the order of the kinds. ask must find each object that has one.
+func (v *view) links(ctx context.Context, ask Question, keep func(Ref) (bool, error)) (list []Link, _ error) {
+	err := v.eachReferrer(ctx, ask, func(k Kind, d record.Doc) error {
 		refs, err := k.JSON().Refs(d.Value)
 		if err != nil {
 			return err
@@ -162,7 +222,11 @@ func unitOf(job Target) Target { return Target{ClassJobUnit, path.Dir(job.Name)}
 // Dangling returns the stored references whose targets do not exist.
 func (c Catalog) Dangling(ctx context.Context) ([]Link, error) {
 	v, missing := c.view(), map[Target]bool{}
-	return v.links(ctx, func(r Ref) (bool, error) {
+	isFacility := func(name string) bool {
+		exists, _ := c.Facility(ctx, futago.FacilityID(name)) // it is asked again for each referrer
+		return exists
+	}
+	return v.links(ctx, unresolved(isFacility), func(r Ref) (bool, error) {
 		t := r.Target()
 		if _, known := missing[t]; !known {
 			found, err := v.resolves(ctx, r)
@@ -190,9 +254,5 @@ func (c Catalog) Users(ctx context.Context, k Kind, name string) ([]Link, error)
 	if err != nil {
 		return nil, err
 	}
-	v := c.view()
-	if k.Describe().Alias == ClassFacility && doc != nil { // no pattern names a node or scope, and only a built-in one is a default
-		v.mention = []byte(name)
-	}
-	return v.links(ctx, func(r Ref) (bool, error) { return slices.ContainsFunc(targets, r.Matches), nil })
+	return c.view().links(ctx, Referrers(targets...), func(r Ref) (bool, error) { return slices.ContainsFunc(targets, r.Matches), nil })
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/rand"
 	"log/slog"
+	"sync"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
@@ -60,6 +61,8 @@ type Replica struct {
 	Guard *safemode.Guard
 	// Repository returns the nodes and scopes as of the last commit.
 	Repository func(context.Context) (*node.Index, error)
+
+	shared sync.Map // the value of each [Shared]
 }
 
 // NewAlertIndex returns a value for Archive.
@@ -127,6 +130,16 @@ func NewMutex() Mutex { return make(Mutex, 1) }
 
 // Lock waits for the lock.
 func (m Mutex) Lock() { m <- struct{}{} }
+
+// Await is Lock for a caller that may give up.
+func (m Mutex) Await(ctx context.Context) error {
+	select {
+	case m <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
 
 // Unlock releases the lock.
 func (m Mutex) Unlock() { <-m }

@@ -5,6 +5,9 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/futago/futago/internal/calendar"
@@ -38,6 +41,8 @@ const (
 
 // Sources is the union of several sources.
 type Sources []string
+
+func (s Sources) classes() []string { return s }
 
 // From joins sources.
 func From(sources ...Source) (all Sources) {
@@ -104,40 +109,84 @@ func (v *View[T]) Get(ctx context.Context, r *Replica) (T, error) {
 // Last returns the value that was loaded last, or the zero value. It needs no replica.
 func (v *View[T]) Last() T { return v.last.Load().value }
 
-// WatchEach views the documents of a class in the order of their names. It calls build only
-// for those that are new or changed.
+// WatchEach views the documents of a class in the order of their names. It reads and builds
+// only those that are new or changed.
 func WatchEach[T any](class string, build func(record.Doc) (T, error)) *View[[]T] {
 	return watchEach(class, func(*Replica, record.Doc) bool { return false }, func(_ context.Context, _ *Replica, d record.Doc, _ bool) (T, error) { return build(d) })
 }
 
 // watchEach also builds a document again when omit gives another answer for it.
 func watchEach[T any](class string, omit func(*Replica, record.Doc) bool, build func(_ context.Context, _ *Replica, _ record.Doc, omitted bool) (T, error)) *View[[]T] {
-	type version struct {
-		name    string
-		sum     [sha256.Size]byte
-		omitted bool
-	}
-	var built map[version]T // only the view's load uses it
-	return Watch(func(ctx context.Context, r *Replica, _ []T) ([]T, error) {
-		docs, err := r.Records().Scan(ctx, class, record.Range{})
+	// Only the view's load uses these. versions are those of the last list.
+	var cursor Cursor
+	var generation uint64
+	var versions []version
+	return Watch(func(ctx context.Context, r *Replica, old []T) ([]T, error) {
+		next, current := cursor, r.Guard.Generation()
+		if current != generation {
+			next = Cursor{}
+		}
+		kept, changed := versions, map[string]*built[T]{}
+		reset := func() { kept, changed = nil, map[string]*built[T]{} }
+		err := next.Follow(ctx, r, class, reset, func(d record.Doc) (err error) {
+			changed[d.Name] = nil
+			if d.Value == nil {
+				return nil
+			}
+			b := &built[T]{version: version{d.Name, sha256.Sum256(d.Value), omit(r, d)}}
+			changed[d.Name] = b
+			if i, found := findVersion(versions, d.Name); found && versions[i] == b.version {
+				b.value = old[i]
+				return nil
+			}
+			if b.value, err = build(ctx, r, d, b.omitted); err != nil {
+				return fmt.Errorf("%s %q: %w", class, d.Name, err)
+			}
+			b.omitted = b.omitted || omit(r, d) // after a panic
+			return nil
+		})
 		if err != nil {
 			return nil, err
 		}
-		list, next := make([]T, 0, len(docs)), make(map[version]T, len(docs))
-		for _, d := range docs {
-			key := version{d.Name, sha256.Sum256(d.Value), omit(r, d)}
-			v, known := built[key]
-			if !known {
-				if v, err = build(ctx, r, d, key.omitted); err != nil {
-					return nil, fmt.Errorf("%s %q: %w", class, d.Name, err)
-				}
-				key.omitted = key.omitted || omit(r, d) // after a panic
-			}
-			list, next[key] = append(list, v), v
-		}
-		built = next
+		var list []T
+		versions, list = merged(kept, old[:len(kept)], changed)
+		cursor, generation = next, current
 		return list, nil
 	}, Class(class))
+}
+
+// version identifies what a value was built from.
+type version struct {
+	name    string
+	sum     [sha256.Size]byte
+	omitted bool
+}
+
+type built[T any] struct {
+	version
+	value T
+}
+
+func findVersion(list []version, name string) (int, bool) {
+	return slices.BinarySearchFunc(list, name, func(v version, name string) int { return strings.Compare(v.name, name) })
+}
+
+// merged returns copies of a sorted list and its versions with some changes. A nil change is a removal.
+func merged[T any](versions []version, values []T, changed map[string]*built[T]) ([]version, []T) {
+	size := len(values) + len(changed)
+	nextVersions, nextValues := make([]version, 0, size), make([]T, 0, size)
+	for _, name := range slices.Sorted(maps.Keys(changed)) {
+		i, found := findVersion(versions, name)
+		nextVersions, nextValues = append(nextVersions, versions[:i]...), append(nextValues, values[:i]...)
+		if found {
+			i++
+		}
+		versions, values = versions[i:], values[i:]
+		if b := changed[name]; b != nil {
+			nextVersions, nextValues = append(nextVersions, b.version), append(nextValues, b.value)
+		}
+	}
+	return append(nextVersions, versions...), slices.Clip(append(nextValues, values...))
 }
 
 // WatchAll views the decoded documents of a class.
@@ -154,6 +203,8 @@ type Calendars struct {
 	Compiled map[string]*calendar.Calendar
 }
 
+var calendarSources = From(Class(resource.ClassCalendar), Class(tzdata.Releases.Class), SiteZone)
+
 // WatchCalendars views the calendars under the current time zone rules.
 func WatchCalendars() *View[*Calendars] {
 	return Watch(func(ctx context.Context, r *Replica, _ *Calendars) (*Calendars, error) {
@@ -163,5 +214,5 @@ func WatchCalendars() *View[*Calendars] {
 		}
 		compiled, err := calendar.Compile(stored)
 		return &Calendars{stored, compiled}, err
-	}, Class(resource.ClassCalendar), Class(tzdata.Releases.Class), SiteZone)
+	}, calendarSources)
 }

@@ -75,7 +75,7 @@ func (m *Machine) Triggers() uint64 {
 	return m.Revision(entry.Triggers, resource.ClassCalendar, tzdata.Releases.Class)
 }
 
-// touch raises the revision of a class when the transaction commits.
+// touch raises the revision of a class when the transaction commits. Its followers then read all of it.
 func (t *transaction) touch(class string) {
 	if t.m.pending.byClass == nil {
 		t.m.pending.byClass = map[string]uint64{}
@@ -88,7 +88,10 @@ func (r *revisions) take(pending *revisions) {
 	if r.byClass == nil {
 		r.byClass = map[string]uint64{}
 	}
-	if r.next != nil && pending.loads+uint64(len(pending.byClass)) > 0 {
+	if pending.loads == 0 && len(pending.byClass) == 0 {
+		return
+	}
+	if r.next != nil {
 		close(r.next)
 		r.next = nil
 	}
@@ -112,9 +115,11 @@ func (r *revisions) take(pending *revisions) {
 // touchClassOf covers the classes that have entries of their own. A refused
 // entry raises their revision too, which only causes a reload.
 func (t *transaction) touchClassOf(p command.Proposal) {
-	switch p.(type) {
-	case *command.PutJobUnit, *command.DeleteJobUnit:
-		t.touch(resource.ClassJobUnit)
+	switch p := p.(type) {
+	case *command.PutJobUnit:
+		t.touchDocument(resource.ClassJobUnit, string(p.Unit.ID))
+	case *command.DeleteJobUnit:
+		t.touchDocument(resource.ClassJobUnit, string(p.Unit))
 	case *command.PutJobQueue, *command.DeleteJobQueue:
 		t.touch("job queue")
 	case *command.PutGroup, *command.DeleteGroup:
@@ -123,8 +128,10 @@ func (t *transaction) touchClassOf(p command.Proposal) {
 		t.touch("group host")
 	case *command.PutUser, *command.DeleteUser:
 		t.touch("user")
-	case *command.PutToken, *command.DeleteToken:
-		t.touch("token")
+	case *command.PutToken:
+		t.touchDocument("token", p.Token.ID)
+	case *command.DeleteToken:
+		t.touchDocument("token", p.TokenID)
 	case *command.PutIntakeSettings, *command.PutRegistration:
 		t.touch("settings")
 	}

@@ -52,7 +52,7 @@ func (t *transaction) putTrigger(p *command.PutTrigger, entry uint64) (refused *
 		return nil, err
 	}
 	x.Revision = old.Revision + 1
-	t.touch(payload.Triggers)
+	t.touchDocument(payload.Triggers, x.Name)
 	return nil, t.tx.PutTrigger(x)
 }
 
@@ -61,7 +61,7 @@ func (t *transaction) deleteTrigger(name string) (refused *futago.Error, err err
 	if err == nil && !had {
 		return futago.Errorf(futago.CodeNotFound, "trigger %q does not exist", name), nil
 	}
-	t.touch(payload.Triggers)
+	t.touchDocument(payload.Triggers, name)
 	return nil, err
 }
 
@@ -111,7 +111,7 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 		return nil, err
 	}
 	if len(have.Changes)+len(p.State.Changes) > 0 && p.Session == nil {
-		t.touch(payload.Triggers) // an operator may have changed the plan, which the trigger runner must read
+		t.touchDocument(payload.Triggers, name) // an operator may have changed the plan, which the trigger runner must read
 	}
 	if err := t.withholdRepeat(p, have); err != nil {
 		return nil, err

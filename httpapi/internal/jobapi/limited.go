@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/service"
 )
@@ -142,8 +143,9 @@ func (v limited) SessionOutcomes(ctx context.Context, p futago.Period, unit futa
 	})
 }
 
-func (v limited) JobUnits(ctx context.Context) ([]futago.JobUnitHead, error) {
-	all, err := v.next.JobUnits(ctx)
+func (v limited) JobUnits(ctx context.Context, within record.Range) ([]futago.JobUnitHead, error) {
+	within.Limit = 0 // the caller cuts the page
+	all, err := v.next.JobUnits(ctx, within)
 	return access.Filter(all, func(u futago.JobUnitHead) bool { return v.Reads("jobs") && v.Role.HasUnit(u.ID) }), err
 }
 
@@ -214,12 +216,13 @@ func (v limited) OperateSession(ctx context.Context, a service.Actor, op futago.
 	return v.next.OperateSession(ctx, a, op)
 }
 
-func (v limited) Triggers(ctx context.Context) ([]futago.TriggerStatus, error) {
+func (v limited) Triggers(ctx context.Context, within record.Range) ([]futago.TriggerStatus, error) {
 	r, err := v.Reach(ctx)
 	if err != nil || !v.Reads("triggers") {
 		return nil, err
 	}
-	all, err := v.next.Triggers(ctx)
+	within.Limit = 0 // the caller cuts the page
+	all, err := v.next.Triggers(ctx, within)
 	list := access.Filter(all, func(t futago.TriggerStatus) bool { return v.Role.HasUnit(t.Start.Unit) })
 	for i := range list {
 		list[i] = r.MaskTrigger(list[i])

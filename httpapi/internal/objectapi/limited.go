@@ -66,7 +66,8 @@ func (v limited) ListObjects(ctx context.Context, k resource.Kind, within record
 	if err != nil {
 		return nil, err
 	}
-	all, err := v.next.ListObjects(ctx, k, record.Range{After: within.After})
+	within.Limit = 0
+	all, err := v.next.ListObjects(ctx, k, within)
 	list := access.Filter(all, func(o resource.Object) bool { return Sees(r, k, o) })
 	for i := 0; i < len(list) && err == nil; i++ {
 		list[i], err = WithOwnOverrides(r, k, list[i])

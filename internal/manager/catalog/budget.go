@@ -54,7 +54,7 @@ func (b *Budget) Memory() int64 {
 }
 
 // use adds up the ledger, with the totals of some kinds replaced.
-func (b *Budget) use(x *node.Index, nodeBytes int64, replaced map[resource.Kind]totals) futago.Budget {
+func (b *Budget) use(x *node.Index, facilities facilityCost, replaced map[resource.Kind]totals) futago.Budget {
 	u := futago.Budget{
 		Memory: futago.Allowance{Limit: b.Memory() / memoryShare}, Pairs: futago.Allowance{Limit: monitoring.MaxPairs},
 		EventSteps: futago.Allowance{Limit: maxEventSteps}, AlertSteps: futago.Allowance{Limit: maxAlertSteps},
@@ -66,15 +66,15 @@ func (b *Budget) use(x *node.Index, nodeBytes int64, replaced map[resource.Kind]
 			u.MemoryByKind[k.Describe().Plural] += bytes
 		}
 	}
-	charge(kinds.Nodes, nodeBytes)
-	charge(kinds.Scopes, scopeBytes(x))
+	charge(kinds.Nodes, facilities.nodes)
+	charge(kinds.Scopes, facilities.scopes)
 	for k, a := range b.ledger.accounts {
 		t, changes := replaced[k]
 		if !changes {
 			t = a.totals
 		}
 		for s, objects := range t.spreads {
-			nodes := int64(len(x.Nodes(s.On)))
+			nodes := int64(x.Count(s.On))
 			if !s.Shared {
 				nodes *= objects
 			}
@@ -103,7 +103,7 @@ func (b *Budget) Use(ctx context.Context, r *task.Replica) *futago.Budget {
 		defer close(done)
 		defer b.ledger.lock.Unlock()
 		if x, err := b.ledger.refresh(context.WithoutCancel(ctx), r); err == nil {
-			b.last.Store(new(b.use(x, b.ledger.nodeBytes, nil)))
+			b.last.Store(new(b.use(x, b.ledger.facilities, nil)))
 		}
 	}()
 	patience := scanPatience
@@ -135,16 +135,16 @@ func (b *Budget) spend(ctx context.Context, r *task.Replica, request *resource.R
 	if err != nil {
 		return err
 	}
-	after := b.use(d.nodes, d.nodeBytes, d.totals)
+	after := b.use(d.nodes, d.facilities, d.totals)
 	if request.Limited || len(Exceeded(&after)) > 0 {
-		before := b.use(x, l.nodeBytes, nil)
+		before := b.use(x, l.facilities, nil)
 		b.last.Store(&before)
 		if err := refusal(&before, &after, request); err != nil {
 			return err
 		}
 	}
 	if err = commit(); err == nil && !p.dryRun {
-		l.accept(r, d, p)
+		l.accept(d)
 		b.last.Store(&after)
 	}
 	return err

@@ -33,7 +33,7 @@ const editTimeout = 20 * time.Second
 // Of returns the catalog of a replica.
 func Of(r *task.Replica, keys resource.Keys) resource.Catalog {
 	return resource.Catalog{
-		Kinds: kinds.All, Reader: r.Records(), Keys: keys,
+		Kinds: kinds.All, Reader: r.Records(), Keys: keys, Find: finderOf(r),
 		Contains: func(scope, node string) bool {
 			return slices.Contains(r.Machine.Index().Nodes(futago.FacilityID(scope)), futago.FacilityID(node))
 		},
@@ -163,6 +163,9 @@ type stamp struct{ step, repository, beside uint64 }
 
 func stampOf(ctx context.Context, r *task.Replica) (stamp, error) {
 	b, err := record.Begin(ctx, r.Records(), record.Configuration)
+	if err == nil {
+		err = r.AwaitRevisions(ctx) // so that no index or view is older than the step
+	}
 	return stamp{step: b.Step, repository: r.Machine.Index().Revision()}, err
 }
 

@@ -95,12 +95,16 @@ func TestRepeatedRequest(t *testing.T) {
 
 func TestDanglingReport(t *testing.T) {
 	s := newSite(t)
-	var d catalog.Dangling
-	if lines := d.Await(t.Context(), s.Replica()); len(lines) > 0 {
+	advice := func() []string {
+		st, err := catalog.Reviewed(t.Context(), s.Replica())
+		s.Must(err)
+		return st.Advice
+	}
+	if lines := advice(); len(lines) > 0 {
 		t.Errorf("a sound site: %q", lines)
 	}
 	s.Must(s.remove(&resource.Request{Force: true}, kinds.JobQueues, "x-tapes"))
-	if lines := d.Await(t.Context(), s.Replica()); !slices.Equal(lines, []string{`job unit "x-parent": job a: queue: job queue "x-tapes" does not exist`}) {
+	if lines := advice(); !slices.Equal(lines, []string{`job unit "x-parent": job a: queue: job queue "x-tapes" does not exist`}) {
 		t.Errorf("after a forced removal: %q", lines)
 	}
 }

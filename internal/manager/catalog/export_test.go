@@ -2,15 +2,26 @@ package catalog
 
 import (
 	"context"
-	"time"
+	"testing"
 
+	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/task"
 )
 
-// Await is Report on a machine of any speed.
-func (d *Dangling) Await(ctx context.Context, r *task.Replica) []string {
-	d.scan.notBefore = time.Time{}
-	d.Report(ctx, r)
-	<-d.scan.done
-	return d.Report(ctx, r)
+// Reviewed returns what the status says of a replica, on a machine of any speed.
+func Reviewed(ctx context.Context, r *task.Replica) (st futago.ClusterStatus, _ error) {
+	v, err := sharedReview.Of(r).Get(ctx, r)
+	if err == nil {
+		v.addTo(&st)
+	}
+	return st, err
+}
+
+// Used is [Budget.Use] on a machine of any speed.
+func Used(t *testing.T, b *Budget, r *task.Replica) futago.Budget {
+	x, err := b.ledger.refresh(t.Context(), r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return b.use(x, b.ledger.facilities, nil)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource/yamljson"
@@ -177,7 +178,7 @@ func TestNodeHasATemplateByItselfAndThroughAScope(t *testing.T) {
 	d.want("plain", `{"own":{}}`)
 	for node, own := range map[string]string{"plain": "own", "copied": "copied"} {
 		through := func() (list []string) {
-			survey, err := d.surveys.Survey(t.Context(), d.Replica())
+			survey, err := catalog.Survey(t.Context(), d.Replica())
 			d.Must(err)
 			s := templates.Site{Index: d.Replica().Machine.Index(), Monitors: d.monitors()}
 			uses, err := templates.UsesOf(survey.Available(), s, futago.FacilityID(node))

@@ -90,7 +90,7 @@ func (o *owners) answer(ctx context.Context, editor catalog.Editor, r *http.Requ
 			return err
 		}))
 	case "GET " + templates.AvailablePath:
-		survey, err := o.surveys.Survey(ctx, o.Replica())
+		survey, err := catalog.Survey(ctx, o.Replica())
 		return replyWith(survey.Available(), err)
 	case "GET " + resource.ReferencesPath:
 		if !r.URL.Query().Has("to") {

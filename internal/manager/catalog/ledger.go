@@ -15,21 +15,19 @@ import (
 )
 
 const (
-	scanPage = 64 // documents
 	// A node or scope is also in the indexes of the repository, by each name, address and scope.
 	facilityBytes = 256
 	indexedBytes  = 128
 )
 
-// ledger knows what the stored configuration costs. It estimates only objects that have
-// changed, and reads a kind only if something other than an [Editor] changed it.
+// ledger knows what the stored configuration costs. It reads and estimates only the objects that have changed.
 type ledger struct {
-	lock     task.Mutex
-	replica  *task.Replica
+	lock    task.Mutex
+	replica *task.Replica
+	follower
 	accounts map[resource.Kind]*account
-	// nodeBytes is the cost of the nodes at nodeRevision.
-	nodeBytes    int64
-	nodeRevision uint64
+	// facilities is the cost of the follower's nodes and scopes.
+	facilities facilityCost
 }
 
 // newLedger returns an empty ledger.
@@ -37,8 +35,7 @@ func newLedger() *ledger { return &ledger{lock: task.NewMutex()} }
 
 // account is the objects of one kind.
 type account struct {
-	revision uint64
-	entries  map[string]priced
+	entries map[string]priced
 	totals
 }
 
@@ -65,11 +62,6 @@ func (t *totals) add(c resource.Cost, times int64) {
 	}
 }
 
-// revisionOf never returns 0, which marks what has not been read.
-func revisionOf(r *task.Replica, class string) uint64 {
-	return 1 + r.Machine.Revision(class)
-}
-
 func price(k resource.Kind, d record.Doc, old priced) (p priced, err error) {
 	p.sum = sha256.Sum256(d.Value)
 	if p.sum == old.sum {
@@ -84,82 +76,80 @@ func price(k resource.Kind, d record.Doc, old priced) (p priced, err error) {
 // refresh brings the ledger up to date, and returns the nodes that it covers. The caller holds the lock.
 func (l *ledger) refresh(ctx context.Context, r *task.Replica) (*node.Index, error) {
 	if l.replica != r {
-		l.replica, l.accounts, l.nodeRevision = r, map[resource.Kind]*account{}, 0
+		l.replica, l.follower, l.accounts, l.facilities = r, newFollower(), map[resource.Kind]*account{}, facilityCost{}
 	}
-	for _, k := range kinds.All {
-		if k == kinds.Nodes || k == kinds.Scopes {
-			continue
-		}
-		if a := l.accounts[k]; a == nil || a.revision != revisionOf(r, k.Describe().Class) {
-			next, err := readAccount(ctx, r, k, a)
-			if err != nil {
-				return nil, err
-			}
-			l.accounts[k] = next
-		}
+	reset := func(k resource.Kind) {
+		l.accounts[k] = &account{entries: map[string]priced{}, spreads: map[resource.Spread]int64{}}
 	}
-	revision := revisionOf(r, string(task.Nodes))
+	err := l.followDocuments(ctx, r, reset, func(k resource.Kind, d record.Doc) error {
+		a := l.accounts[k]
+		p, _ := price(k, d, a.entries[d.Name]) // an object that cannot be decoded costs nothing, and must not prevent other changes
+		a.put(d.Name, p)
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
 	x := r.Machine.Index()
-	if l.nodeRevision != revision {
-		l.nodeRevision, l.nodeBytes = revision, 0
-		for _, n := range x.Members(futago.ScopeAll) {
-			l.nodeBytes += nodeBytes(n)
-		}
-	}
+	l.facilities = l.facilities.changed(l.nodes, x)
+	l.nodes = x
 	return x, nil
 }
 
-func readAccount(ctx context.Context, r *task.Replica, k resource.Kind, old *account) (*account, error) {
-	info := k.Describe()
-	a := &account{revision: revisionOf(r, info.Class), entries: map[string]priced{}, spreads: map[resource.Spread]int64{}}
-	if old == nil {
-		old = a
+func (a *account) put(name string, p priced) {
+	a.add(a.entries[name].Cost, -1)
+	a.add(p.Cost, 1)
+	a.entries[name] = p
+	if p.Bytes == 0 {
+		delete(a.entries, name)
 	}
-	for page := (record.Range{Limit: scanPage}); ; {
-		docs, err := r.Records().Scan(ctx, info.Class, page)
-		if err != nil {
-			return nil, err
+}
+
+// facilityCost is what nodes and scopes cost, in bytes.
+type facilityCost struct{ nodes, scopes int64 }
+
+// changed returns the cost of one index from that of an earlier one.
+func (c facilityCost) changed(before, after *node.Index) facilityCost {
+	changes := after.ChangesSince(before)
+	for _, id := range changes.Nodes {
+		if n, exists := after.Node(id); exists {
+			c.nodes += nodeBytes(&n)
 		}
-		for _, d := range docs {
-			page.After = d.Name
-			if info.Stores(d.Class, d.Name) {
-				// An object that cannot be decoded costs nothing, and must not prevent other changes.
-				p, _ := price(k, d, old.entries[d.Name])
-				a.entries[d.Name] = p
-				a.add(p.Cost, 1)
-			}
-		}
-		if len(docs) < page.Limit {
-			return a, nil
+		if n, existed := before.Node(id); existed {
+			c.nodes -= nodeBytes(&n)
 		}
 	}
+	for _, id := range changes.Scopes {
+		c.scopes += scopeBytes(after, id) - scopeBytes(before, id)
+	}
+	return c
 }
 
 func nodeBytes(n *futago.Node) int64 {
 	return facilityBytes + resource.Size(n) + indexedBytes*int64(len(n.HostNames)+len(n.Addresses))
 }
 
-func scopeBytes(x *node.Index) (sum int64) {
-	for _, s := range x.Scopes() {
-		if !node.BuiltIn(s.ID) {
-			listed := len(s.Nodes)
-			s.Nodes = nil
-			sum += facilityBytes + resource.Size(&s) + indexedBytes*int64(listed)
-		}
+// scopeBytes is 0 for a scope that is built in or does not exist.
+func scopeBytes(x *node.Index, id futago.FacilityID) int64 {
+	s, exists := x.Scope(id)
+	if !exists || node.BuiltIn(id) {
+		return 0
 	}
-	return sum
+	listed := len(s.Nodes)
+	s.Nodes = nil
+	return facilityBytes + resource.Size(&s) + indexedBytes*int64(listed)
 }
 
 // draft is the ledger as it would be after a change.
 type draft struct {
-	nodes     *node.Index
-	nodeBytes int64
-	totals    map[resource.Kind]totals // of the kinds that change
-	entries   map[resource.Kind]map[string]priced
+	nodes      *node.Index
+	facilities facilityCost
+	totals     map[resource.Kind]totals // of the kinds that change
+	entries    map[resource.Kind]map[string]priced
 }
 
 func (l *ledger) draft(x *node.Index, p plan) (draft, error) {
-	d := draft{x, l.nodeBytes, map[resource.Kind]totals{}, map[resource.Kind]map[string]priced{}}
+	d := draft{x, l.facilities, map[resource.Kind]totals{}, map[resource.Kind]map[string]priced{}}
 	for _, w := range p.batch.Writes {
 		k := resource.Catalog{Kinds: kinds.All}.KindOf(w)
 		a := l.accounts[k]
@@ -180,36 +170,17 @@ func (l *ledger) draft(x *node.Index, p plan) (draft, error) {
 		d.totals[k], d.entries[k][w.Name] = t, next
 	}
 	if p.repository != nil {
-		c := p.repository.Change
-		d.nodes = x.Updated(c, 0, p.repository.At)
-		touched := map[futago.FacilityID]bool{}
-		for _, id := range c.Remove {
-			touched[id] = true
-		}
-		for i := range c.Nodes {
-			touched[c.Nodes[i].ID] = true
-			d.nodeBytes += nodeBytes(&c.Nodes[i])
-		}
-		for id := range touched {
-			if n, exists := x.Node(id); exists {
-				d.nodeBytes -= nodeBytes(&n)
-			}
-		}
+		d.nodes = x.Updated(p.repository.Change, 0, p.repository.At)
+		d.facilities = d.facilities.changed(x, d.nodes)
 	}
 	return d, nil
 }
 
-// accept enters a committed draft, for each class that nothing else has changed meanwhile.
-func (l *ledger) accept(r *task.Replica, d draft, p plan) {
+// accept enters a committed draft, so that the next refresh need not estimate its objects again.
+func (l *ledger) accept(d draft) {
 	for k, entries := range d.entries {
-		a := l.accounts[k]
-		if now := revisionOf(r, k.Describe().Class); now == a.revision+uint64(len(entries)) {
-			a.revision, a.totals = now, d.totals[k]
-			maps.Copy(a.entries, entries)
-			maps.DeleteFunc(a.entries, func(_ string, e priced) bool { return e.Bytes == 0 })
+		for name, p := range entries {
+			l.accounts[k].put(name, p)
 		}
-	}
-	if now := revisionOf(r, string(task.Nodes)); p.repository != nil && now == l.nodeRevision+1 {
-		l.nodeRevision, l.nodeBytes = now, d.nodeBytes
 	}
 }

@@ -15,17 +15,6 @@ import (
 	"github.com/futago/futago/internal/task"
 )
 
-// ListedTargets reports the objects that look for the state of a scrape's listed targets on the monitor's
-// node. That state belongs to each target's own node, so they would miss an outage. It scans the
-// configuration only after a change. The zero value is ready.
-type ListedTargets struct{ scan cachedScan[[]*futago.Fact] }
-
-// Report adds its advice to the status.
-func (l *ListedTargets) Report(ctx context.Context, r *task.Replica, status *futago.ClusterStatus) {
-	facts, _ := l.scan.get(ctx, r, missedTargets) // the scan of references reports unreadable objects
-	clusterfact.Advise(status, facts...)
-}
-
 // listScrape is a monitor on one node that scrapes listed targets.
 type listScrape struct {
 	monitor string
@@ -34,6 +23,8 @@ type listScrape struct {
 	alone bool
 }
 
+// missedTargets reports the objects that look for the state of a scrape's listed targets on the monitor's
+// node. That state belongs to each target's own node, so they would miss an outage.
 func missedTargets(ctx context.Context, r *task.Replica) ([]*futago.Fact, error) {
 	monitors, err := monitoring.Monitors.All(ctx, r.Records())
 	if err != nil {

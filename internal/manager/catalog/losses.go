@@ -158,7 +158,7 @@ func (x *aftermath) compareMonitors(ctx context.Context, c futago.RepositoryChan
 	if err != nil || !takesNodesAway {
 		return err
 	}
-	docs, err := x.Replica.Records().Scan(ctx, monitoring.Monitors.Class, record.Range{})
+	docs, err := x.catalog().Select(ctx, monitoring.Monitors, resource.Referring(resource.ClassFacility, placesOf(x.after.ChangesSince(x.before).Affected, x.before)...))
 	for i := 0; err == nil && i < len(docs); i++ {
 		var m monitoring.Monitor
 		if !rewritten[docs[i].Name] && json.Unmarshal(docs[i].Value, &m) == nil {
@@ -166,6 +166,17 @@ func (x *aftermath) compareMonitors(ctx context.Context, c futago.RepositoryChan
 		}
 	}
 	return err
+}
+
+// placesOf returns some nodes, and the scopes that they are in.
+func placesOf(nodes []futago.FacilityID, x *node.Index) []futago.FacilityID {
+	places := map[futago.FacilityID]bool{}
+	for _, id := range nodes {
+		for _, place := range x.Places(id) {
+			places[place] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(places))
 }
 
 func hasNode(x *node.Index, id futago.FacilityID) bool {

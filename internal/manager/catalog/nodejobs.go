@@ -2,10 +2,12 @@ package catalog
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/kinds"
 )
@@ -38,7 +40,8 @@ func (x *aftermath) findTargets(ctx context.Context) error {
 	if len(x.removedNodes) == 0 {
 		return nil
 	}
-	units, err := x.Replica.Store.JobUnits(ctx)
+	places := placesOf(slices.Collect(maps.Keys(x.removedNodes)), x.before)
+	units, err := resource.Selected(ctx, x.catalog(), kinds.JobUnits, resource.Referring(resource.ClassFacility, places...))
 	for i := range units {
 		batch.First(&units[i].Job, func(j *futago.Job) bool {
 			scope := futago.FacilityID(j.On)

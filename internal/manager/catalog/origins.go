@@ -6,15 +6,12 @@ import (
 	"slices"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/fact/clusterfact"
-	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/task"
-	"github.com/futago/futago/internal/text/human"
 )
 
 // originsRecorded has the document markName once the origins are stored. Releases 0.7.0 and 0.8.0 write and read it too.
@@ -33,7 +30,7 @@ func (e Editor) adoptDependencies(ctx context.Context, k resource.Kind, c *resou
 	if k != alert.Dependencies || len(c.Set) == 0 {
 		return nil
 	}
-	s, err := readSite(ctx, e.Replica.Records(), e.Replica.Machine.Index())
+	s, err := readSite(ctx, e.Replica, e.Replica.Machine.Index())
 	if err != nil {
 		return err
 	}
@@ -105,31 +102,4 @@ func (e Editor) inferredOrigins(ctx context.Context) ([]record.Doc, error) {
 		}
 	}
 	return b.Writes, nil
-}
-
-// DoubtfulOrigins reports the monitors whose names fit several templates, and the doubtful exemptions
-// of nodes. It scans the monitors only after a change. The zero value is ready.
-type DoubtfulOrigins struct{ scan cachedScan[[]*futago.Fact] }
-
-// Report adds its advice to the status.
-func (d *DoubtfulOrigins) Report(ctx context.Context, r *task.Replica, status *futago.ClusterStatus) {
-	facts, _ := d.scan.get(ctx, r, doubtfulOrigins) // the scan of references reports unreadable monitors
-	for _, f := range facts {
-		clusterfact.Advise(status, f)
-	}
-}
-
-func doubtfulOrigins(ctx context.Context, r *task.Replica) (facts []*futago.Fact, _ error) {
-	s, err := readSite(ctx, r.Records(), r.Machine.Index())
-	if err != nil {
-		return nil, err
-	}
-	for i := range s.Monitors {
-		m := &s.Monitors[i]
-		if m.From != nil && len(m.From.Candidates) > 0 {
-			facts = append(facts, clusterfact.OriginUnknown.New(m.Name, human.Few(m.From.Candidates)))
-		}
-	}
-	facts = append(facts, templates.NewSurvey(s.all, s.Site).DoubtfulExemptions()...)
-	return facts[:min(len(facts), maxReported)], nil
 }

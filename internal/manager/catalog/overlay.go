@@ -35,6 +35,7 @@ func (e Editor) newOverlay(x *node.Index, c futago.RepositoryChange) *overlay {
 	o := &overlay{stored: e.Replica.Records(), catalog: e.catalog(), place: map[resource.Target]int{}}
 	o.batch.Sequence = record.Configuration
 	o.catalog.Reader, o.catalog.Now = o, e.Now()
+	o.catalog.Planned = func() []record.Doc { return o.batch.Writes }
 	next := sync.OnceValue(func() *node.Index { return x.Updated(c, 0, time.Time{}) })
 	o.catalog.Facility = func(_ context.Context, id futago.FacilityID) (bool, error) {
 		return x.Nodes(id) != nil || next().Nodes(id) != nil, nil

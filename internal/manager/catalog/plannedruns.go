@@ -3,6 +3,7 @@ package catalog
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -31,7 +32,13 @@ func (x *aftermath) findPlannedRuns(ctx context.Context) error {
 	if calendarWrite < 0 && len(written) == 0 {
 		return nil
 	}
-	states, err := x.Replica.Store.TriggerStates(ctx)
+	var states []futago.TriggerState
+	var err error
+	if calendarWrite >= 0 {
+		states, err = x.Replica.Store.TriggerStates(ctx)
+	} else {
+		states, err = x.Replica.Store.StatesOfTriggers(ctx, slices.Sorted(maps.Keys(written))...)
+	}
 	if err != nil {
 		return err
 	}
@@ -40,7 +47,7 @@ func (x *aftermath) findPlannedRuns(ctx context.Context) error {
 		return err
 	}
 	for _, state := range states {
-		if len(state.Changes) == 0 || calendarWrite < 0 && !written[state.Trigger] {
+		if len(state.Changes) == 0 {
 			continue
 		}
 		had, errBefore := changedRuns(ctx, x.Replica.Records(), state, x.Now())

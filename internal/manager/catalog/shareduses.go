@@ -22,10 +22,11 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 	for i, doc := range c.Set {
 		_ = json.Unmarshal(doc, &list[i]) // planning reports an invalid one
 	}
-	s, err := viewSite(ctx, e.Replica.Records(), e.Replica.Machine.Index())
+	s, err := viewSite(ctx, e.Replica, e.Replica.Machine.Index())
 	if err != nil {
 		return w, err
 	}
+	s.Monitors = concernedBy(list, s.Monitors)
 	if !slices.Contains(c.Assumed, templates.Planned) {
 		s.InUse = e.inUse(ctx)
 		if w, err = templates.Displace(s.all, &s.Site, list); err != nil {
@@ -42,6 +43,35 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 		c.Set[i] = withExceptions(c.Set[i], &list[i])
 	}
 	return w, nil
+}
+
+// concernedBy returns the stored monitors that a write must take into account. The site's other monitors matter only
+// for their names, which an edit of some that never had to do with a template does not need.
+func concernedBy(written, stored []monitoring.Monitor) []monitoring.Monitor {
+	isWritten := map[string]bool{}
+	for i := range written {
+		if written[i].From != nil {
+			return stored
+		}
+		isWritten[written[i].Name] = true
+	}
+	var concerned []monitoring.Monitor
+	missing := len(isWritten)
+	for i := range stored {
+		switch m := &stored[i]; {
+		case m.From != nil && (isWritten[m.Name] || isWritten[m.From.Former]):
+			return stored
+		case isWritten[m.Name]:
+			missing--
+			fallthrough
+		case m.From != nil:
+			concerned = append(concerned, *m)
+		}
+	}
+	if missing > 0 {
+		return stored
+	}
+	return concerned
 }
 
 // addDisplaced adds the templates' monitors that have given up their names to the plan of the write that took them.

@@ -48,7 +48,7 @@ func (e Editor) UseTemplate(ctx context.Context, in templates.TemplateIntent) (o
 }
 
 func (e Editor) planIntent(ctx context.Context, x *node.Index, in *templates.TemplateIntent) (none templates.Plan, _ error) {
-	site, err := readSite(ctx, e.Replica.Records(), x)
+	site, err := readSite(ctx, e.Replica, x)
 	if err != nil {
 		return none, err
 	}
@@ -74,11 +74,10 @@ func (e Editor) planIntent(ctx context.Context, x *node.Index, in *templates.Tem
 // editWithTemplates makes an edit of nodes and scopes in which each node keeps its templates, or gets those that it names.
 func (e Editor) editWithTemplates(ctx context.Context, x *node.Index, draft *node.Edit, edit func(*node.Edit) error) (none templates.Writes, _ error) {
 	var unreadable error
-	site := sync.OnceValue(func() (s templateSite) { // most edits do not need it
-		s, unreadable = readSite(ctx, e.Replica.Records(), x)
+	survey := sync.OnceValue(func() (s templates.Survey) { // most edits do not need it
+		s, unreadable = Survey(ctx, e.Replica)
 		return s
 	})
-	survey := sync.OnceValue(func() templates.Survey { return templates.NewSurvey(site().all, site().Site) })
 	draft.Pin(func(scope futago.FacilityID) bool { return survey().IsScope(scope) })
 	if err := edit(draft); err != nil {
 		return none, err
@@ -87,12 +86,12 @@ func (e Editor) editWithTemplates(ctx context.Context, x *node.Index, draft *nod
 	if err != nil {
 		return none, err
 	}
-	if !templates.Affects(draft, x, c) {
+	if unreadable != nil || !templates.Affects(draft, x, c) {
 		return none, unreadable
 	}
-	s := site()
-	if unreadable != nil {
-		return none, unreadable
+	s, err := readSite(ctx, e.Replica, x)
+	if err != nil {
+		return none, err
 	}
 	if err := e.addPlanInputs(ctx, &s.Site, templates.NamesAgentTemplate(s.all, c.Nodes)); err != nil {
 		return none, err

@@ -24,7 +24,6 @@ import (
 type owners struct {
 	*replicatest.Solo
 	entries int
-	surveys catalog.Owners
 	// rehearses says that each request is sent as a dry run first. warnings are those of the latest.
 	rehearses bool
 	warnings  string
@@ -108,7 +107,7 @@ func (o *owners) setMonitor(doc, ifMatch string) string {
 }
 
 func (o *owners) of(node futago.FacilityID) futago.NodeTemplates {
-	survey, err := o.surveys.Survey(o.Context(), o.Replica())
+	survey, err := catalog.Survey(o.Context(), o.Replica())
 	o.Must(err)
 	return survey.Of(node)
 }

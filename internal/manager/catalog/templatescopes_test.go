@@ -111,7 +111,7 @@ func TestStoredExemptionAndSharedScope(t *testing.T) {
 	o := &owners{Solo: replicatest.NewSoloFrom(t, replicatest.StoredV7)}
 	o.Must(o.Propose(command.Of(entry.RaiseVersion{To: clusterversion.Floor})))
 	doubts := func() (texts []string) {
-		survey, err := o.surveys.Survey(t.Context(), o.Replica())
+		survey, err := catalog.Survey(t.Context(), o.Replica())
 		o.Must(err)
 		for _, f := range survey.DoubtfulExemptions() {
 			texts = append(texts, fact.Text(f))

@@ -3,9 +3,9 @@ package catalog
 import (
 	"context"
 	"encoding/json"
-	"sync/atomic"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
@@ -23,28 +23,32 @@ type templateSite struct {
 }
 
 // readSite reads the templates with their monitors and dependencies. Secrets are masked.
-func readSite(ctx context.Context, r record.Reader, x *node.Index) (templateSite, error) {
-	return readSiteWith(ctx, r, x, decodeMonitor)
-}
-
-// viewSite is [readSite] for a caller that changes nothing inside a monitor, and so can share it with others.
-func viewSite(ctx context.Context, r record.Reader, x *node.Index) (templateSite, error) {
-	reading := newSharedReading()
-	s, err := readSiteWith(ctx, r, x, reading.decode)
-	if err == nil {
-		reading.publish()
+func readSite(ctx context.Context, r *task.Replica, x *node.Index) (templateSite, error) {
+	shared, err := sharedMonitors.Of(r).Get(ctx, r)
+	if err != nil {
+		return templateSite{}, err
 	}
-	return s, err
+	monitors, err := unshared(ctx, r.Records(), shared)
+	if err != nil {
+		return templateSite{}, err
+	}
+	return siteWith(ctx, r.Records(), x, monitors)
 }
 
-func readSiteWith(ctx context.Context, r record.Reader, x *node.Index, decode monitorDecoder) (s templateSite, err error) {
+// viewSite is [readSite] for a caller that changes no monitor, and so can share them with others.
+func viewSite(ctx context.Context, r *task.Replica, x *node.Index) (templateSite, error) {
+	monitors, err := sharedMonitors.Of(r).Get(ctx, r)
+	if err != nil {
+		return templateSite{}, err
+	}
+	return siteWith(ctx, r.Records(), x, monitors)
+}
+
+func siteWith(ctx context.Context, r record.Reader, x *node.Index, monitors []monitoring.Monitor) (s templateSite, err error) {
 	if s.library, err = readLibrary(ctx, r); err != nil {
 		return s, err
 	}
-	s.Index = x
-	if s.Monitors, err = readMonitors(ctx, r, decode); err != nil {
-		return s, err
-	}
+	s.Index, s.Monitors = x, monitors
 	if s.Dependencies, err = alert.Dependencies.All(ctx, r); err != nil {
 		return s, err
 	}
@@ -70,31 +74,18 @@ func readLibrary(ctx context.Context, r record.Reader) (l templates.Library, err
 	return l, nil
 }
 
-// Owners surveys the templates and their nodes, and keeps the survey until the configuration changes.
-// The zero value is ready for use.
-type Owners struct{ last atomic.Pointer[ownersAt] }
-
-type ownersAt struct {
-	templates.Survey
-	index *node.Index
-	step  uint64
-}
-
 // Survey returns the survey as of the last commit.
-func (o *Owners) Survey(ctx context.Context, r *task.Replica) (none templates.Survey, _ error) {
-	b, err := record.Begin(ctx, r.Records(), record.Configuration)
-	if err != nil {
-		return none, err
-	}
-	x, last := r.Machine.Index(), o.last.Load()
-	if last != nil && last.index == x && last.step == b.Step {
-		return last.Survey, nil
-	}
-	s, err := viewSite(ctx, r.Records(), x)
-	if err != nil {
-		return none, err
-	}
-	last = &ownersAt{templates.NewSurvey(s.all, s.Site), x, b.Step}
-	o.last.Store(last)
-	return last.Survey, nil
+var sharedSurvey = &task.Shared[*task.View[templates.Survey]]{New: func() *task.View[templates.Survey] {
+	return task.Watch(func(ctx context.Context, r *task.Replica, _ templates.Survey) (none templates.Survey, _ error) {
+		s, err := viewSite(ctx, r, r.Machine.Index())
+		if err != nil {
+			return none, err
+		}
+		return templates.NewSurvey(s.all, s.Site), nil
+	}, task.Nodes, task.Class(monitoring.Monitors.Class), task.Class(alert.Dependencies.Class), task.Class(templates.Templates.Class), task.Class(earlierTemplates))
+}}
+
+// Survey returns the templates and their nodes as of the last commit.
+func Survey(ctx context.Context, r *task.Replica) (templates.Survey, error) {
+	return sharedSurvey.Of(r).Get(ctx, r)
 }

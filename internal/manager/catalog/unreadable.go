@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"cmp"
 	"context"
 	"regexp"
 	"slices"
@@ -43,23 +42,13 @@ func (u Unreadable) finding() *futago.Fact {
 
 // FindUnreadable tries every secret of the configuration.
 func FindUnreadable(ctx context.Context, r *task.Replica, keys resource.Keys) (list []Unreadable, _ error) {
-	lost := func(sealed []byte) bool {
-		_, err := keys.Open(futago.Secret(sealed))
-		return err != nil
-	}
 	for _, k := range kinds.All {
 		u := Unreadable{Kind: k.Describe()}
 		switch k {
 		case kinds.Scopes:
 		case kinds.Nodes:
 			for _, n := range r.Machine.Index().Members(futago.ScopeAll) {
-				if _, err := n.WithSecrets(func(_ string, s futago.Secret) (futago.Secret, error) {
-					if !s.Sealed() { // a variable, before the upgrade has sealed it
-						return s, nil
-					}
-					_, err := keys.Open(s)
-					return s, err
-				}); err != nil {
+				if nodeHasUnreadableSecret(n, keys) {
 					u.Names = append(u.Names, string(n.ID))
 				}
 			}
@@ -69,7 +58,7 @@ func FindUnreadable(ctx context.Context, r *task.Replica, keys resource.Keys) (l
 				return nil, err
 			}
 			for _, d := range docs {
-				if u.Kind.Stores(d.Class, d.Name) && slices.ContainsFunc(ciphertext.FindAll(d.Value, -1), lost) {
+				if u.Kind.Stores(d.Class, d.Name) && hasUnreadableSecret(d.Value, keys) {
 					u.Names = append(u.Names, d.Name)
 				}
 			}
@@ -81,27 +70,20 @@ func FindUnreadable(ctx context.Context, r *task.Replica, keys resource.Keys) (l
 	return list, nil
 }
 
-// Secrets reports the objects whose secrets cannot be opened, or stand in commands. It scans the configuration only
-// after a change. The zero value is ready.
-type Secrets struct {
-	scan       cachedScan[[]Unreadable]
-	inCommands cachedScan[[]string]
+func hasUnreadableSecret(doc []byte, keys resource.Keys) bool {
+	return slices.ContainsFunc(ciphertext.FindAll(doc, -1), func(sealed []byte) bool {
+		_, err := keys.Open(futago.Secret(sealed))
+		return err != nil
+	})
 }
 
-// Report adds them to a status.
-func (s *Secrets) Report(ctx context.Context, r *task.Replica, keys resource.Keys, st *futago.ClusterStatus) {
-	list, err := s.scan.get(ctx, r, func(ctx context.Context, r *task.Replica) ([]Unreadable, error) { return FindUnreadable(ctx, r, keys) })
-	exposed, errExposed := s.inCommands.get(ctx, r, findCommandPasswords)
-	if err = cmp.Or(err, errExposed); err != nil {
-		clusterfact.AdviseText(st, "secrets cannot be checked: "+err.Error())
-	}
-	if len(exposed) > 0 {
-		clusterfact.Advise(st, clusterfact.PasswordsInCommands.New(strings.Join(exposed, ", ")))
-	}
-	for _, u := range list {
-		clusterfact.Add(st, u.finding())
-		for _, name := range u.Names {
-			st.UnreadableSecrets = append(st.UnreadableSecrets, strings.TrimSuffix(u.Kind.Plural, "/"+name)+"/"+name)
+func nodeHasUnreadableSecret(n *futago.Node, keys resource.Keys) bool {
+	_, err := n.WithSecrets(func(_ string, s futago.Secret) (futago.Secret, error) {
+		if !s.Sealed() { // a variable, before the upgrade has sealed it
+			return s, nil
 		}
-	}
+		_, err := keys.Open(s)
+		return s, err
+	})
+	return err != nil
 }

@@ -36,7 +36,7 @@ func TestSimLimitTakesItsMetricsDirection(t *testing.T) {
 		old := monitoring.Monitor{Name: "old", On: "n1", Disk: &monitoring.Disk{}, Thresholds: monitoring.Thresholds{"free_bytes": {Warning: new(1e9)}}}
 		s.Write(record.Configuration, func(b *record.Batch) error { return monitoring.Monitors.Records().Put(b, old.Name, old) })
 		var status futago.ClusterStatus
-		new(catalog.Faults).Report(s.Context(), s.Replica(), &status)
+		new(catalog.Reviews).Report(s.Context(), s.Replica(), &status)
 		if len(status.Advice) != 1 || !strings.Contains(status.Advice[0], "free_bytes") {
 			s.Errorf("the advice is %q", status.Advice)
 		}

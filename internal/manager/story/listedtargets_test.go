@@ -36,7 +36,7 @@ func TestSimStatusNamesWhatMissesListedTargets(t *testing.T) {
 		s.Set(display.Displays, `{"name":"ok-page","services":[{"name":"Host","on":"host","monitor":"ping"}]}`)
 
 		var status futago.ClusterStatus
-		new(catalog.ListedTargets).Report(s.Context(), s.Replica(), &status)
+		new(catalog.Reviews).Report(s.Context(), s.Replica(), &status)
 		var got []string
 		for _, f := range status.AdviceFacts {
 			got = append(got, f.Args["kind"]+" "+f.Args["name"]+" "+f.Args["monitor"])

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/internal/resource/retention"
 )
 
@@ -144,16 +145,35 @@ func (b *builder) visible(id futago.FacilityID) bool {
 	return b.source.Visible == nil || b.source.Visible(id)
 }
 
-func (b *builder) read(ctx context.Context) (err error) {
-	period := b.parts[0]
-	if b.past, err = loadPast(ctx, b.source.DB.Records, period); err != nil {
-		return err
+// load reads the past, and returns the report's nodes and series. For one monitor or node, it reads only what belongs to that.
+func (b *builder) load(ctx context.Context) (within timeseries.Source, series []samples.Series, err error) {
+	r := b.source.DB.Records
+	within = b.source.Within(b.places()...)
+	var today objects
+	if !b.PastMembers {
+		if series, err = b.selectSeries(ctx, within); err != nil {
+			return within, nil, err
+		}
 	}
-	within := b.source.Within(b.places()...)
-	if b.PastMembers {
+	_, isNode := within.Nodes.Node(b.On)
+	if isOfOne := b.Monitor != "" || isNode && len(b.Also) == 0; isOfOne && !b.PastMembers {
+		today, err = objectsOf(ctx, r, within.Nodes, b.Query, series)
+	} else {
+		today, err = allObjects(ctx, r)
+	}
+	if err == nil {
+		b.past, err = loadPast(ctx, r, b.parts[0], today)
+	}
+	if err == nil && b.PastMembers {
 		within = b.withFormerMembers(within)
+		series, err = b.selectSeries(ctx, within)
 	}
-	series, err := b.selectSeries(ctx, within)
+	return within, series, err
+}
+
+func (b *builder) read(ctx context.Context) error {
+	period := b.parts[0]
+	within, series, err := b.load(ctx)
 	if err != nil {
 		return err
 	}
@@ -238,10 +258,10 @@ type check struct {
 
 // configured returns what should have results, so that a check that fell silent shows as no data.
 func (b *builder) configured(within timeseries.Source) map[futago.FacilityID]checks {
-	nodes := make(map[futago.FacilityID]checks, len(within.Nodes.Nodes(cmp.Or(b.On, futago.ScopeAll))))
-	for _, n := range within.Nodes.Members(futago.ScopeAll) {
-		if b.Monitor == "" && within.Visible(n.ID) {
-			nodes[n.ID] = make(checks, 0, min(len(b.past.monitors), 4))
+	nodes := map[futago.FacilityID]checks{}
+	for _, id := range within.Nodes.Nodes(futago.ScopeAll) {
+		if b.Monitor == "" && within.Visible(id) {
+			nodes[id] = make(checks, 0, min(len(b.past.monitors), 4))
 		}
 	}
 	for i := range b.past.monitors {

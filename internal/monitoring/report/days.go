@@ -147,7 +147,11 @@ func firstSample(ctx context.Context, db *timeseries.DB) (int64, error) {
 
 // settlePeriod extends the rows of a day by a part of it.
 func settlePeriod(ctx context.Context, source timeseries.Source, b *record.Batch, period span) error {
-	p, errPast := loadPast(ctx, source.DB.Records, period)
+	today, err := allObjects(ctx, source.DB.Records)
+	if err != nil {
+		return err
+	}
+	p, errPast := loadPast(ctx, source.DB.Records, period, today)
 	from := sampleReader{source: source, past: p, period: period}
 	var byShard [shards][]uint32
 	add := func(s samples.Series) error {
@@ -158,7 +162,7 @@ func settlePeriod(ctx context.Context, source timeseries.Source, b *record.Batch
 	if err := cmp.Or(errPast, source.DB.Series(ctx, upSeries(""), add), source.DB.Series(ctx, agentSeries, add)); err != nil {
 		return err
 	}
-	err := from.readAll(ctx)
+	err = from.readAll(ctx)
 	for shard := 0; err == nil && shard < shards; shard++ {
 		if len(byShard[shard]) > 0 {
 			err = settleShard(ctx, &from, b, shard, byShard[shard])

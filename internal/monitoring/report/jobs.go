@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 // Jobs is the results of the sessions that started in a period.
@@ -42,7 +43,7 @@ type UnitRow struct {
 
 // JobSource is the service of jobs, within the limits of the reader's role.
 type JobSource interface {
-	JobUnits(ctx context.Context) ([]futago.JobUnitHead, error)
+	JobUnits(ctx context.Context, within record.Range) ([]futago.JobUnitHead, error)
 	Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error)
 }
 
@@ -73,7 +74,7 @@ func addMissed(ctx context.Context, owing Work, p Period, unit futago.JobID, row
 func JobResults(ctx context.Context, source JobSource, owing Work, p Period, unit futago.JobID) (Jobs, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeLimit)
 	defer cancel()
-	units, err := source.JobUnits(ctx)
+	units, err := source.JobUnits(ctx, record.Range{})
 	rows := map[futago.JobID]UnitRow{}
 	for _, u := range units {
 		if unit == "" || u.ID == unit {

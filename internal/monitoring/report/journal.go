@@ -4,8 +4,13 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"reflect"
+	"slices"
+	"strings"
 	"time"
+
+	"github.com/tidwall/gjson"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
@@ -108,16 +113,77 @@ func ExpireJournal(ctx context.Context, r record.Reader, b *record.Batch, before
 
 const journalPage = 50
 
+// interest says which paces a report reads from the journal. The zero value has all.
+type interest struct {
+	// monitors, if set, are the only ones.
+	monitors []string
+	// node, if set, is the only one whose own interval and pause are read.
+	node futago.FacilityID
+}
+
+// decode reads an entry. That of a template's monitor has the interval of each of its nodes, which few reports need.
+func (in interest) decode(doc []byte) (entry replaced, err error) {
+	if in.monitors == nil {
+		err = json.Unmarshal(doc, &entry)
+		return entry, err
+	}
+	entry.Monitors = map[string]pace{}
+	fields := map[string]any{"at": &entry.At, "silences": &entry.Silences, "nodes": &entry.Nodes, "moves": &entry.Moves}
+	for key, value := range gjson.ParseBytes(doc).ForEach {
+		if key.Str != "monitors" {
+			if field := fields[key.Str]; field != nil {
+				err = errors.Join(err, json.Unmarshal([]byte(value.Raw), field))
+			}
+			continue
+		}
+		for name, old := range value.ForEach {
+			if slices.Contains(in.monitors, name.Str) {
+				p, failure := in.decodePace(old)
+				entry.Monitors[strings.Clone(name.Str)], err = p, errors.Join(err, failure)
+			}
+		}
+	}
+	return entry, err
+}
+
+func (in interest) decodePace(stored gjson.Result) (p pace, err error) {
+	if in.node == "" {
+		err = json.Unmarshal([]byte(stored.Raw), &p)
+		return p, err
+	}
+	for key, value := range stored.ForEach {
+		switch key.Str {
+		case "every":
+			err = errors.Join(err, json.Unmarshal([]byte(value.Raw), &p.Every))
+		case "timeout":
+			err = errors.Join(err, json.Unmarshal([]byte(value.Raw), &p.Timeout))
+		case "nodes":
+			if own := value.Get(gjson.Escape(string(in.node))); own.Exists() {
+				var every futago.Duration
+				err = errors.Join(err, json.Unmarshal([]byte(own.Raw), &every))
+				p.Nodes = map[futago.FacilityID]futago.Duration{in.node: every}
+			}
+		case "paused":
+			for _, id := range value.ForEach {
+				if id.Str == string(in.node) {
+					p.Paused = []futago.FacilityID{in.node}
+				}
+			}
+		}
+	}
+	return p, err
+}
+
 // walkJournal visits the entries from the newest to the oldest, until visit returns false.
-func walkJournal(ctx context.Context, r record.Reader, visit func(replaced) bool) error {
+func walkJournal(ctx context.Context, r record.Reader, in interest, visit func(replaced) bool) error {
 	for within := (record.Range{Descending: true, Limit: journalPage}); ; {
 		docs, err := r.Scan(ctx, string(journal), within)
 		if err != nil || len(docs) == 0 {
 			return err
 		}
 		for _, d := range docs {
-			var entry replaced
-			if err := cmp.Or(ctx.Err(), json.Unmarshal(d.Value, &entry)); err != nil || !visit(entry) {
+			entry, err := in.decode(d.Value)
+			if err := cmp.Or(ctx.Err(), err); err != nil || !visit(entry) {
 				return err
 			}
 			within.Before = d.Name

@@ -14,6 +14,8 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/replica/samples"
+	"github.com/futago/futago/internal/resource"
 )
 
 // past is the configuration as it was during a period.
@@ -65,12 +67,69 @@ func (list paces) reach() time.Duration {
 	return longest
 }
 
-func loadPast(ctx context.Context, r record.Reader, period span) (*past, error) {
+// objects are the monitors and silences of today that a report needs.
+type objects struct {
+	monitors []monitoring.Monitor
+	silences []alert.Silence
+	// journal is what it needs of their earlier versions.
+	journal interest
+}
+
+func allObjects(ctx context.Context, r record.Reader) (objects, error) {
 	monitors, errMonitors := monitoring.Monitors.All(ctx, r)
-	silences, errSilences := alert.Silences.All(ctx, r)
+	silences, err := alert.Silences.All(ctx, r)
+	return objects{monitors: monitors, silences: silences}, cmp.Or(errMonitors, err)
+}
+
+// maxSelected is up to how many nodes a report selects the silences. Beyond that it reads all.
+const maxSelected = 200
+
+// objectsOf returns those of the report of one monitor or one node, which has found some series.
+func objectsOf(ctx context.Context, r record.Reader, x *node.Index, q Query, series []samples.Series) (o objects, err error) {
+	names, nodes := []string{q.Monitor}, []futago.FacilityID{q.On}
+	for _, s := range series {
+		names, nodes = append(names, s.Monitor), append(nodes, s.Node)
+	}
+	if q.Monitor == "" {
+		configured, err := r.Scan(ctx, monitoring.Monitors.Class, resource.On(monitoring.Monitors, x.Places(q.On)...))
+		if err != nil {
+			return o, err
+		}
+		for _, d := range configured {
+			names = append(names, d.Name)
+		}
+	}
+	slices.Sort(names)
+	names = slices.Compact(names)
+	o.journal.monitors = names
+	if _, isNode := x.Node(q.On); isNode && len(q.Also) == 0 {
+		o.journal.node = q.On
+	}
+	if o.monitors, err = monitoring.Monitors.Records().Scan(ctx, r, record.Range{Names: names}); err != nil {
+		return o, err
+	}
+	for i := range o.monitors {
+		if m := &o.monitors[i]; q.Monitor != "" || m.Scrape != nil { // a silence of a scrape's node covers its listed targets
+			nodes = append(nodes, x.Nodes(m.On)...)
+		}
+	}
+	var within record.Range
+	if len(nodes) <= maxSelected {
+		places := []futago.FacilityID{futago.ScopeAll}
+		for _, id := range nodes {
+			places = append(places, x.Places(id)...)
+		}
+		within = resource.On(alert.Silences, places...)
+	}
+	o.silences, err = alert.Silences.Records().Scan(ctx, r, within)
+	return o, err
+}
+
+func loadPast(ctx context.Context, r record.Reader, period span, today objects) (*past, error) {
+	monitors, silences := today.monitors, today.silences
 	stored, errCalendars := sitezone.Calendars(ctx, r)
 	calendars, err := calendar.Compile(stored)
-	if err = cmp.Or(errMonitors, errSilences, errCalendars, err); err != nil {
+	if err = cmp.Or(errCalendars, err); err != nil {
 		return nil, err
 	}
 	p := &past{period, monitors, map[string]paces{}, calendars, map[futago.FacilityID]int64{}, map[futago.FacilityID][]window{}, map[string]int{}, map[string]spans{}, nil, map[string]futago.FacilityID{}}
@@ -93,7 +152,7 @@ func loadPast(ctx context.Context, r record.Reader, period span) (*past, error) 
 			open[s.Name] = version{s, math.MaxInt64}
 		}
 	}
-	err = walkJournal(ctx, r, func(e replaced) bool {
+	err = walkJournal(ctx, r, today.journal, func(e replaced) bool {
 		at := e.At.UnixMilli()
 		for _, id := range e.Nodes {
 			p.removed[id] = max(p.removed[id], at)

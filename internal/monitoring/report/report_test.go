@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 var now = time.Date(2027, 3, 31, 8, 0, 0, 0, time.FixedZone("JST", 9*3600))
@@ -68,7 +69,7 @@ func TestAHangingCheckStaysDown(t *testing.T) {
 // sessions returns one on each page.
 type sessions []futago.SessionJob
 
-func (sessions) JobUnits(context.Context) ([]futago.JobUnitHead, error) {
+func (sessions) JobUnits(context.Context, record.Range) ([]futago.JobUnitHead, error) {
 	return []futago.JobUnitHead{{ID: "idle"}}, nil
 }
 

@@ -105,7 +105,14 @@ type Range struct {
 	Containing string
 	// OnlyNames lets a reader leave out the values.
 	OnlyNames bool
+	// Names, unless it is nil, lets a reader leave out all other documents.
+	Names []string
+	// Referring, unless it is nil, lets a reader leave out the objects that refer to none of these.
+	Referring []Key
 }
+
+// Key names a document, or something else that an object can refer to.
+type Key struct{ Class, Name string }
 
 // Prefix selects the names that continue a prefix.
 func Prefix(p string) Range { return Range{After: p, Before: p + "\xff"} }

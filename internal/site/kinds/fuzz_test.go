@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record/recordtest"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/resourcetest"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
 )
@@ -40,7 +41,7 @@ func FuzzPlan(f *testing.F) {
 			return
 		}
 		c := resource.Catalog{
-			Kinds: kinds.All, Reader: new(recordtest.Memory), Keys: clearKeys{},
+			Kinds: kinds.All, Reader: new(recordtest.Memory), Keys: clearKeys{}, Find: resourcetest.Finder(nil, nil),
 			Facility: func(context.Context, futago.FacilityID) (bool, error) { return true, nil },
 		}
 		b, _, err := c.Plan(t.Context(), k, resource.Change{Set: []json.RawMessage{doc}})

@@ -145,11 +145,11 @@ func checkRevision[T any](old, next *T, revision func(*T) uint64) error {
 		WithAction("read it again and repeat the change, or leave the revision out to replace what is there")
 }
 
-// TriggersOf returns the stored triggers that start one of some units, and perhaps others.
-func TriggersOf(ctx context.Context, r record.Reader, units []futago.JobUnit) ([]futago.Trigger, error) {
-	var within record.Range
-	if len(units) == 1 {
-		within.Containing = `"` + string(units[0].ID) + `"`
+// TriggersOf returns the stored triggers that start one of some units.
+func TriggersOf(ctx context.Context, c resource.Catalog, units []futago.JobUnit) ([]futago.Trigger, error) {
+	ids := make([]futago.JobID, len(units))
+	for i := range units {
+		ids[i] = units[i].ID
 	}
-	return Triggers.Records().Scan(ctx, r, within)
+	return resource.Selected(ctx, c, Triggers, resource.Referring(resource.ClassJobUnit, ids...))
 }

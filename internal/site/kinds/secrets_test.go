@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/resourcetest"
 	"github.com/futago/futago/internal/site/kinds"
 )
 
@@ -47,7 +48,7 @@ func (o *oneObject) Scan(_ context.Context, class string, _ record.Range) ([]rec
 
 func (o *oneObject) catalog() resource.Catalog {
 	return resource.Catalog{
-		Kinds: kinds.All, Reader: o, Keys: testKeys{},
+		Kinds: kinds.All, Reader: o, Keys: testKeys{}, Find: resourcetest.Finder(kinds.All, o),
 		Facility: func(context.Context, futago.FacilityID) (bool, error) { return true, nil },
 		Contains: func(scope, node string) bool { return scope == "WEB" && node == "web1" },
 	}

@@ -129,7 +129,12 @@ type Objects interface {
 
 // All decodes the objects of a kind.
 func All[T any](ctx context.Context, from Objects, k *resource.Declaration[T]) ([]T, error) {
-	objects, err := from.ListObjects(ctx, k, record.Range{})
+	return Within(ctx, from, k, record.Range{})
+}
+
+// Within returns the objects of a kind that a range selects, and perhaps others.
+func Within[T any](ctx context.Context, from Objects, k *resource.Declaration[T], within record.Range) ([]T, error) {
+	objects, err := from.ListObjects(ctx, k, within)
 	if err != nil {
 		return nil, err
 	}
@@ -224,7 +229,7 @@ type Monitors interface {
 // Jobs serves job units, queues, triggers, job sessions and the records of work.
 type Jobs interface {
 	// JobUnits are in the order of their ids.
-	JobUnits(ctx context.Context) ([]futago.JobUnitHead, error)
+	JobUnits(ctx context.Context, within record.Range) ([]futago.JobUnitHead, error)
 	JobUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, error)
 	// SetJobUnits sets units, all or none, and returns warnings. A unit with a revision fails with
 	// CodeConflict if the stored one has changed since.
@@ -243,7 +248,7 @@ type Jobs interface {
 	// OperateSession returns the session that continues.
 	OperateSession(ctx context.Context, a Actor, op futago.JobOperation) (string, error)
 	// Triggers are in the order of their names.
-	Triggers(ctx context.Context) ([]futago.TriggerStatus, error)
+	Triggers(ctx context.Context, within record.Range) ([]futago.TriggerStatus, error)
 	Trigger(ctx context.Context, name string) (futago.Trigger, error)
 	// SetTriggers is SetJobUnits for triggers.
 	SetTriggers(ctx context.Context, a Actor, list []futago.Trigger) ([]string, error)

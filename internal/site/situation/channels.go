@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 const channelFailing = "channel-failing"
@@ -43,7 +44,7 @@ func (s *Site) readDeliveries(ctx context.Context, from Source) error {
 	if from.Delivered == nil || from.Channels == nil || from.Routes == nil {
 		return nil
 	}
-	channels, err := from.Channels(ctx)
+	channels, err := from.Channels(ctx, record.Range{Names: s.names})
 	if err != nil {
 		return err
 	}
@@ -72,7 +73,7 @@ func (s *Site) readDeliveries(ctx context.Context, from Source) error {
 }
 
 func routedChannels(ctx context.Context, from Source) (map[string]bool, error) {
-	routes, err := from.Routes(ctx)
+	routes, err := from.Routes(ctx, record.Range{})
 	routed := map[string]bool{}
 	for i := range routes {
 		names := slices.Clone(routes[i].Channels)

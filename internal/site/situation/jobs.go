@@ -2,16 +2,23 @@ package situation
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
 )
 
 func (s *Site) readJobs(ctx context.Context, from Source) error {
-	triggers, err := listOf(ctx, from.Triggers)
+	within := record.Range{Names: s.names}
+	if s.kind == Jobs && s.names != nil {
+		within = resource.Referring(resource.ClassJobUnit, s.names...)
+	}
+	triggers, err := listWithin(ctx, from.Triggers, within)
 	if err != nil {
 		return err
 	}
@@ -34,7 +41,28 @@ func (s *Site) readJobs(ctx context.Context, from Source) error {
 	for i := range triggers {
 		s.addTrigger(&triggers[i], waits, started[triggers[i].Start.Unit])
 	}
-	return s.readUnitNodes(ctx, from)
+	if s.names != nil {
+		return s.readSilencesOfUnits(ctx, from)
+	}
+	if err := s.readSilences(ctx, from, nil); err != nil || len(s.silences.byPlace) == 0 {
+		return err
+	}
+	return s.readUnitNodes(ctx, from, record.Range{})
+}
+
+// readSilencesOfUnits reads those that can cover the named units, or the units of the named triggers.
+func (s *Site) readSilencesOfUnits(ctx context.Context, from Source) error {
+	units := s.names
+	if s.kind == Triggers {
+		units = []string{}
+		for _, t := range s.triggers {
+			units = append(units, string(t.Start.Unit))
+		}
+	}
+	if err := s.readUnitNodes(ctx, from, record.Range{Names: units}); err != nil {
+		return err
+	}
+	return s.readSilences(ctx, from, slices.Concat(slices.Collect(maps.Values(s.unitNodes))...))
 }
 
 // addTrigger gives a trigger's conditions to it, or to its unit. others says that the unit has an active trigger.
@@ -123,11 +151,8 @@ func AgentWait(ctx context.Context, from Source, job *futago.SessionTree) *Condi
 	return nil
 }
 
-func (s *Site) readUnitNodes(ctx context.Context, from Source) error {
-	if len(s.silences.byPlace) == 0 {
-		return nil
-	}
-	heads, err := listOf(ctx, from.Units)
+func (s *Site) readUnitNodes(ctx context.Context, from Source, within record.Range) error {
+	heads, err := listWithin(ctx, from.Units, within)
 	s.unitNodes = make(map[futago.JobID][]futago.FacilityID, len(heads))
 	for _, head := range heads {
 		unit, err := from.Unit(ctx, head.ID)

@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 // monitor is a policy whose uses are replaced by a set, so that asking it about a node takes no search.
@@ -29,8 +30,8 @@ func newMonitor(stored monitoring.Monitor) *monitor {
 	return m
 }
 
-func (s *Site) readPolicies(ctx context.Context, from Source) error {
-	monitors, err := listOf(ctx, from.Monitors)
+func (s *Site) readPolicies(ctx context.Context, from Source, within record.Range) error {
+	monitors, err := listWithin(ctx, from.Monitors, within)
 	s.monitors = make(map[string]*monitor, len(monitors))
 	s.monitorsOn = map[futago.FacilityID][]*monitor{}
 	for i := range monitors {
@@ -58,11 +59,19 @@ func (s *Site) checkedBy(node futago.FacilityID, meets func(name string) bool) b
 }
 
 func (s *Site) readNodes(ctx context.Context, from Source) error {
-	if err := cmp.Or(s.readPolicies(ctx, from), s.readMaintenance(ctx, from)); err != nil {
+	nodes := s.nodes.Nodes(futago.ScopeAll)
+	if s.names != nil {
+		nodes = make([]futago.FacilityID, len(s.names))
+		for i, name := range s.names {
+			nodes[i] = futago.FacilityID(name)
+		}
+	}
+	errPolicies := s.readPolicies(ctx, from, s.on(monitoring.Monitors, nodes))
+	if err := cmp.Or(errPolicies, s.readSilences(ctx, from, nodes), s.readMaintenance(ctx, from)); err != nil {
 		return err
 	}
-	for _, n := range s.nodes.Members(futago.ScopeAll) {
-		if n.Unmanaged {
+	for _, id := range nodes {
+		if n, _ := s.nodes.Node(id); n.Unmanaged {
 			s.hold(string(n.ID), Condition{Is: Unmanaged, Object: string(Nodes) + "/" + string(n.ID)})
 		}
 	}
@@ -155,8 +164,12 @@ func (s *Site) nodeSilences(node futago.FacilityID) []Condition {
 }
 
 func (s *Site) readMonitors(ctx context.Context, from Source) error {
-	err := s.readPolicies(ctx, from)
+	err := s.readPolicies(ctx, from, record.Range{Names: s.names})
+	var nodes []futago.FacilityID
 	for name, m := range s.monitors {
+		if len(nodes) <= maxSelected {
+			nodes = append(nodes, s.nodes.Nodes(m.On)...)
+		}
 		paused := len(m.pausedOn)
 		switch {
 		case m.Disabled:
@@ -165,7 +178,7 @@ func (s *Site) readMonitors(ctx context.Context, from Source) error {
 			s.hold(name, Condition{Is: Paused, Partly: paused < len(s.nodes.Nodes(m.On))})
 		}
 	}
-	return err
+	return cmp.Or(err, s.readSilences(ctx, from, nodes))
 }
 
 // monitorSilences considers only the nodes that the reader sees.

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 // silence is one that is in effect.
@@ -30,8 +31,8 @@ type silences struct {
 	own *node.Index
 }
 
-func (x *silences) read(ctx context.Context, from Source, nodes *node.Index) error {
-	stored, err := listOf(ctx, from.Silences)
+func (x *silences) read(ctx context.Context, from Source, nodes *node.Index, within record.Range) error {
+	stored, err := listWithin(ctx, from.Silences, within)
 	if err != nil || len(stored) == 0 {
 		return err
 	}
@@ -46,7 +47,7 @@ func (x *silences) read(ctx context.Context, from Source, nodes *node.Index) err
 		byName[calendars[i].Name] = &calendars[i]
 	}
 	operates := func(name string) bool { return byName[name] == nil || byName[name].Operates }
-	readable, err := x.readOwn(ctx, from, nodes)
+	readable, err := x.readOwn(ctx, from, nodes, within)
 	if err != nil {
 		return err
 	}
@@ -61,12 +62,12 @@ func (x *silences) read(ctx context.Context, from Source, nodes *node.Index) err
 }
 
 // readOwn returns the names of the silences that a limited reader sees.
-func (x *silences) readOwn(ctx context.Context, from Source, nodes *node.Index) (map[string]bool, error) {
+func (x *silences) readOwn(ctx context.Context, from Source, nodes *node.Index, within record.Range) (map[string]bool, error) {
 	x.own = nodes
 	if from.Whole {
 		return map[string]bool{}, nil
 	}
-	own, err := listOf(ctx, from.OwnSilences)
+	own, err := listWithin(ctx, from.OwnSilences, within)
 	if err != nil {
 		return nil, err
 	}

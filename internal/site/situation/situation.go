@@ -3,6 +3,7 @@
 package situation
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -13,6 +14,8 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
 )
 
 // Kind is the plural of a kind of object that has a situation.
@@ -68,32 +71,32 @@ type Condition struct {
 const PausedUses = "template-uses/"
 
 // Source is what situations are read from. Unless a field says otherwise, it is within the reader's
-// role. A nil function has nothing.
+// role. A nil function has nothing. One with a range may return more than that selects.
 type Source struct {
 	Now func() time.Time
 	// Nodes, Silences, Calendars and Hosts are those of the whole site, because they also affect
 	// the objects of a reader who may not see them.
 	Nodes     func(context.Context) (*node.Index, error)
-	Silences  func(context.Context) ([]alert.Silence, error)
+	Silences  func(context.Context, record.Range) ([]alert.Silence, error)
 	Calendars func(context.Context) ([]futago.CalendarState, error)
 	Hosts     func(context.Context) ([]futago.GroupHostState, error)
 	// Whole says that the reader sees all of those. Otherwise, these return what it sees.
 	Whole       bool
 	OwnNodes    func(context.Context) (*node.Index, error)
-	OwnSilences func(context.Context) ([]alert.Silence, error)
+	OwnSilences func(context.Context, record.Range) ([]alert.Silence, error)
 	OwnHosts    func(context.Context) ([]futago.GroupHostState, error)
 
-	Monitors func(context.Context) ([]monitoring.Monitor, error)
+	Monitors func(context.Context, record.Range) ([]monitoring.Monitor, error)
 	Results  func(context.Context, monitoring.Query) (monitoring.Page, error)
 	Alerts   func(context.Context, alert.Query) (alert.Page, error)
-	Triggers func(context.Context) ([]futago.TriggerStatus, error)
-	Units    func(context.Context) ([]futago.JobUnitHead, error)
+	Triggers func(context.Context, record.Range) ([]futago.TriggerStatus, error)
+	Units    func(context.Context, record.Range) ([]futago.JobUnitHead, error)
 	Unit     func(context.Context, futago.JobID) (futago.JobUnit, error)
 	Sessions func(context.Context, futago.SessionQuery) (futago.SessionPage, error)
 	Session  func(context.Context, string) (futago.SessionDetail, error)
 	Run      func(context.Context, string) (futago.Run, error)
-	Channels func(context.Context) ([]notify.Channel, error)
-	Routes   func(context.Context) ([]alert.Route, error)
+	Channels func(context.Context, record.Range) ([]notify.Channel, error)
+	Routes   func(context.Context, record.Range) ([]alert.Route, error)
 	// Delivered is [alert.Delivered]. It is nil unless the reader sees the alerts of all channels.
 	Delivered func(context.Context, []string) (map[string]bool, error)
 	// Audit is the whole trail. Shown returns a change as the reader may see it, if at all.
@@ -108,9 +111,21 @@ func listOf[T any](ctx context.Context, read func(context.Context) ([]T, error))
 	return read(ctx)
 }
 
+func listWithin[T any](ctx context.Context, read func(context.Context, record.Range) ([]T, error), within record.Range) ([]T, error) {
+	if read == nil {
+		return nil, nil
+	}
+	return read(ctx, within)
+}
+
+// maxSelected is up to how many objects or nodes a reading selects what belongs to them. Beyond that it reads all.
+const maxSelected = 200
+
 // Site has the conditions of one kind's objects at one time. It is safe for concurrent use.
 type Site struct {
-	kind     Kind
+	kind Kind
+	// names are the objects that were asked for, or nil for all.
+	names    []string
 	nodes    *node.Index
 	silences silences
 	// held has all conditions but silences, by the name of the object.
@@ -122,18 +137,18 @@ type Site struct {
 	// monitors and triggers are by name.
 	monitors map[string]*monitor
 	triggers map[string]*futago.TriggerStatus
-	// unitNodes is only read while a silence names nodes.
+	// unitNodes is only read for some units, or while a silence names nodes.
 	unitNodes map[futago.JobID][]futago.FacilityID
 }
 
-// Read reads what the conditions of a kind follow from.
-func Read(ctx context.Context, from Source, kind Kind) (*Site, error) {
+// Read reads what the conditions of some objects of a kind follow from. Without names, it is for all of them.
+func Read(ctx context.Context, from Source, kind Kind, names ...string) (*Site, error) {
 	s := &Site{kind: kind, held: map[string][]Condition{}, states: map[string]string{}}
+	if len(names) > 0 && len(names) <= maxSelected {
+		s.names = names
+	}
 	var err error
 	if s.nodes, err = from.Nodes(ctx); err != nil {
-		return nil, err
-	}
-	if err := s.silences.read(ctx, from, s.nodes); err != nil {
 		return nil, err
 	}
 	switch kind {
@@ -144,9 +159,26 @@ func Read(ctx context.Context, from Source, kind Kind) (*Site, error) {
 	case Jobs, Triggers:
 		err = s.readJobs(ctx, from)
 	case Channels:
-		err = s.readChannels(ctx, from)
+		err = cmp.Or(s.readSilences(ctx, from, nil), s.readChannels(ctx, from))
 	}
 	return s, err
+}
+
+// on selects the objects of a kind that can apply to the nodes of the named objects.
+func (s *Site) on(k resource.Kind, nodes []futago.FacilityID) record.Range {
+	if s.names == nil || len(nodes) > maxSelected {
+		return record.Range{}
+	}
+	var places []futago.FacilityID
+	for _, node := range nodes {
+		places = append(places, s.nodes.Places(node)...)
+	}
+	return resource.On(k, places...)
+}
+
+// readSilences reads those that can cover the named objects, whose nodes are given.
+func (s *Site) readSilences(ctx context.Context, from Source, nodes []futago.FacilityID) error {
+	return s.silences.read(ctx, from, s.nodes, s.on(alert.Silences, nodes))
 }
 
 func (s *Site) hold(name string, c Condition) { s.held[name] = append(s.held[name], c) }

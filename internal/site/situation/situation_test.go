@@ -14,10 +14,15 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/situation"
 )
 
-func listed[T any](list ...T) func(context.Context) ([]T, error) {
+func listed[T any](list ...T) func(context.Context, record.Range) ([]T, error) {
+	return func(context.Context, record.Range) ([]T, error) { return list, nil }
+}
+
+func always[T any](list ...T) func(context.Context) ([]T, error) {
 	return func(context.Context) ([]T, error) { return list, nil }
 }
 
@@ -38,8 +43,8 @@ func newSource(t *testing.T, silences ...string) situation.Source {
 	return situation.Source{
 		Now: func() time.Time { return now }, Whole: true, Silences: listed(stored...),
 		Nodes:     func(context.Context) (*node.Index, error) { return nodes, nil },
-		Calendars: listed(futago.CalendarState{Name: "closed"}),
-		Hosts:     listed(futago.GroupHostState{Host: "a", Maintenance: &futago.Maintenance{Until: now}}),
+		Calendars: always(futago.CalendarState{Name: "closed"}),
+		Hosts:     always(futago.GroupHostState{Host: "a", Maintenance: &futago.Maintenance{Until: now}}),
 		Monitors:  listed(monitoring.Monitor{Name: "disk", On: "DB"}),
 		Units:     listed(futago.JobUnitHead{ID: "tidy"}),
 		Unit: func(context.Context, futago.JobID) (futago.JobUnit, error) {
@@ -119,7 +124,7 @@ func TestPausesAndMaintenance(t *testing.T) {
 		monitoring.Monitor{Name: "disk", On: "DB", Uses: []monitoring.NodeUse{{Node: "db1", Paused: true}, {Node: "db2", Paused: true}}},
 		monitoring.Monitor{Name: "ping", On: "db2"})
 	until := from.Now().Add(time.Hour)
-	from.Hosts = listed(futago.GroupHostState{Host: "web1", Maintenance: &futago.Maintenance{Until: until, By: "ken", Reason: "kernel"}})
+	from.Hosts = always(futago.GroupHostState{Host: "web1", Maintenance: &futago.Maintenance{Until: until, By: "ken", Reason: "kernel"}})
 	for object, want := range map[string]situation.Condition{
 		"nodes/db1":     {Is: situation.Paused, Object: "template-uses/db1"},
 		"nodes/db2":     {Is: situation.Paused, Object: "template-uses/db2", Partly: true},

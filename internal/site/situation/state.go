@@ -47,7 +47,7 @@ func Worst(counts map[alert.Priority]int) alert.Priority {
 
 // Describe returns the situations of some objects of one kind, in their order.
 func Describe(ctx context.Context, from Source, kind Kind, names []string) ([]Situation, error) {
-	site, err := Read(ctx, from, kind)
+	site, err := Read(ctx, from, kind, names...)
 	if err != nil {
 		return nil, err
 	}
@@ -66,15 +66,21 @@ func Describe(ctx context.Context, from Source, kind Kind, names []string) ([]Si
 // statesOf returns what finds an object's state. That is empty if the reader may not see it.
 func (s *Site) statesOf(ctx context.Context, from Source) (stateOf func(string) (string, error), err error) {
 	kind := s.kind
+	ofResults, ofAlerts := monitoring.Query{Summary: true}, alert.Query{Limit: 1}
+	if len(s.names) == 1 && kind == Nodes {
+		ofResults.On, ofAlerts.On, ofAlerts.OwnStatus = s.names[0], s.names[0], true
+	} else if len(s.names) == 1 {
+		ofResults.Monitor = s.names[0]
+	}
 	var results monitoring.Page
 	if from.Results != nil && (kind == Nodes || kind == Monitors) {
-		if results, err = from.Results(ctx, monitoring.Query{Summary: true}); err != nil {
+		if results, err = from.Results(ctx, ofResults); err != nil {
 			return nil, err
 		}
 	}
 	switch {
 	case kind == Nodes && from.Alerts != nil:
-		page, err := from.Alerts(ctx, alert.Query{Limit: 1})
+		page, err := from.Alerts(ctx, ofAlerts)
 		states := NodeStates(page.Nodes, &results.Summary)
 		return func(name string) (string, error) { return string(states[futago.FacilityID(name)]), nil }, err
 	case kind == Monitors && from.Results != nil:

@@ -8,6 +8,8 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
 )
 
 func (b *builder) readAlerts(ctx context.Context) error {
@@ -77,7 +79,11 @@ func (b *builder) readSilences(ctx context.Context) error {
 	if b.Silences == nil || !b.wants(Silence) {
 		return nil
 	}
-	list, err := b.Silences(ctx)
+	var within record.Range
+	if b.members != nil {
+		within = resource.On(alert.Silences, b.reach()...)
+	}
+	list, err := b.Silences(ctx, within)
 	for i := range list {
 		s := &list[i]
 		if !b.concernsAny(s.Places()) {

@@ -29,15 +29,15 @@ func (b *builder) readChanges(ctx context.Context) error {
 		return nil
 	}
 	q := access.Query{From: b.From, To: b.To, Limit: b.firstPage()}
-	if b.single && (b.related == nil || len(b.related.parents) == 0) {
-		q.ForNode = b.on
+	if err := b.readUnits(ctx); err != nil {
+		return err
 	}
 	if err := b.readLaterDepartures(ctx, q); err != nil {
 		return err
 	}
 	return b.pages(func() (bool, error) {
 		q.From = b.floor
-		page, err := b.Audit(ctx, q)
+		page, err := b.readAudit(ctx, q)
 		requests := make([][]Entry, len(page.Entries))
 		for i := range page.Entries {
 			requests[i] = b.entriesOf(&page.Entries[i])
@@ -113,27 +113,41 @@ var aside = []resource.Kind{
 
 // concerns reports whether either side of a change can concern the timeline's nodes.
 func (b *builder) concerns(c access.Change) bool {
+	if b.members == nil {
+		return true
+	}
+	places, isEverywhere := reachOf(c)
+	if k, _ := KindOf(c); k == kinds.Triggers && places == nil && !isEverywhere {
+		return b.units[unitOf(c.Before)] || b.units[unitOf(c.After)]
+	}
+	return isEverywhere || places != nil && b.concernsAny(places)
+}
+
+// reachOf returns the nodes and scopes that either side of a change names, and whether one applies everywhere.
+// A trigger that names none has the reach of its unit.
+func reachOf(c access.Change) (places []futago.FacilityID, isEverywhere bool) {
 	k, name := KindOf(c)
 	unrecorded := c.Before == nil && c.After == nil // it was too large
 	switch {
-	case k == nil || b.members == nil:
-		return true
+	case k == nil:
+		return nil, true
 	case k == kinds.Nodes, k == kinds.Scopes && unrecorded:
-		return b.concernsAny([]futago.FacilityID{futago.FacilityID(name)})
+		return []futago.FacilityID{futago.FacilityID(name)}, false
 	case unrecorded:
-		return !slices.Contains(aside, k)
+		return nil, !slices.Contains(aside, k)
 	}
-	edited := editedNodes(k, c)
-	if edited != nil {
-		return b.concernsAny(edited)
+	if edited := editedNodes(k, c); edited != nil {
+		return edited, false
 	}
-	return slices.ContainsFunc([]json.RawMessage{c.Before, c.After}, func(side json.RawMessage) bool {
+	for _, side := range []json.RawMessage{c.Before, c.After} {
 		if side == nil {
-			return false
+			continue
 		}
-		places := placesOf(k, name, side)
-		return (len(places) > 0 || !slices.Contains(aside, k)) && b.concernsAny(places)
-	})
+		named := placesOf(k, name, side)
+		places = append(places, named...)
+		isEverywhere = isEverywhere || len(named) == 0 && k != kinds.Triggers && !slices.Contains(aside, k)
+	}
+	return places, isEverywhere
 }
 
 // editedNodes returns the nodes whose use of a monitor has changed, or nil if anything else has.
@@ -213,10 +227,11 @@ func (b *builder) describe(entries []Entry) {
 		if e.Change == nil {
 			continue
 		}
-		if b.byRequest {
+		if b.byRequest { // the console compares those that it shows
 			e.Edit = EditOf(*e.Change)
+		} else {
+			e.Diff, e.Change = Diff(*e.Change), nil
 		}
-		e.Diff, e.Change = Diff(*e.Change), nil
 	}
 }
 

@@ -4,10 +4,15 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
 )
 
 func TestLargeImportsEndAPageOfRequests(t *testing.T) {
@@ -28,7 +33,32 @@ func TestLargeImportsEndAPageOfRequests(t *testing.T) {
 	if len(page.Entries) != 2 || !page.Older.Equal(page.Entries[1].At) {
 		t.Fatalf("the page has %d requests, and continues at %s", len(page.Entries), page.Older)
 	}
-	if part := page.Entries[1].Parts[nodes-1]; part.Diff == nil || part.Edit.Verb != Changed {
+	if part := page.Entries[1].Parts[nodes-1]; Diff(*part.Change) == nil || part.Edit.Verb != Changed {
 		t.Errorf("the last change is %+v", part)
+	}
+}
+
+func TestTriggerConcernsTheNodesOfItsUnit(t *testing.T) {
+	added := func(name, unit, rest string) access.Change {
+		return access.Change{Object: "triggers/" + name, After: fmt.Appendf(nil, `{"name":%q,"start":{"unit":%q},%s}`, name, unit, rest)}
+	}
+	const nightly = `"schedule":{"cron":"0 3 * * *"}`
+	s := withAudit(site(), access.Entry{At: noon.Add(-time.Minute), Changes: []access.Change{
+		added("own", "backup", nightly), added("other", "tidy", nightly), added("files", "tidy", `"file":{"on":"WEB","path":"/in"}`),
+	}})
+	s.Units = func(_ context.Context, within record.Range) (heads []futago.JobUnitHead, _ error) {
+		if slices.Contains(within.Referring, record.Key{Class: resource.ClassFacility, Name: "WEB"}) {
+			heads = []futago.JobUnitHead{{ID: "backup"}}
+		}
+		return heads, nil
+	}
+	for on, want := range map[futago.FacilityID]string{"web1": "[files own]", "db1": "[]", "": "[files other own]"} {
+		var got []string
+		for _, e := range read(t, s, Query{On: on}).Entries {
+			got = append(got, strings.TrimPrefix(e.Subject, "triggers/"))
+		}
+		if fmt.Sprint(slices.Sorted(slices.Values(got))) != want {
+			t.Errorf("on %q: got %v, want %s", on, got, want)
+		}
 	}
 }

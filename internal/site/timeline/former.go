@@ -17,7 +17,7 @@ func (b *builder) readLaterDepartures(ctx context.Context, q access.Query) error
 	}
 	q.From, q.To, q.Limit = b.To, time.Time{}, futago.MaxPage
 	return b.pages(func() (bool, error) {
-		page, err := b.Audit(ctx, q)
+		page, err := b.readAudit(ctx, q)
 		for _, request := range page.Entries {
 			for _, c := range request.Changes {
 				b.noteDepartures(c, request.At)

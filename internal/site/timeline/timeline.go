@@ -61,7 +61,7 @@ type Entry struct {
 	// Edit describes a change, and Parts are the changes of one request; see [Query.ByRequest].
 	Edit  Edit    `json:"-"`
 	Parts []Entry `json:"-"`
-	// Change is set only while the page is read, until Diff and Edit replace it.
+	// Change is set on each part, which has no Diff. On other entries, Diff replaces it.
 	Change *access.Change `json:"-"`
 	// Affects says that a change affects the check or job of the alert; see [Query.Related].
 	Affects bool `json:"-"`
@@ -91,7 +91,9 @@ type Source struct {
 
 	Alerts   func(context.Context, alert.Query) (alert.Page, error)
 	Alert    func(context.Context, uint64) (alert.Alert, error)
-	Silences func(context.Context) ([]alert.Silence, error)
+	Silences func(context.Context, record.Range) ([]alert.Silence, error)
+	// Units are those of the whole site. They only decide which triggers concern a node.
+	Units func(context.Context, record.Range) ([]futago.JobUnitHead, error)
 	// Audit is the whole trail. Shown returns a change as the reader may see it, if at all.
 	Audit    func(context.Context, access.Query) (access.Page, error)
 	Shown    func(access.Change) (access.Change, bool)
@@ -119,6 +121,8 @@ type builder struct {
 	selection
 	Page
 	limit int
+	// units run on the timeline's nodes.
+	units map[string]bool
 	// floor is the time before which no entry can be on the page any more.
 	floor time.Time
 }

@@ -3,6 +3,7 @@ package timeline
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -101,6 +102,12 @@ func withAudit(s Source, newestFirst ...access.Entry) Source {
 	s.Shown = func(c access.Change) (access.Change, bool) { return c, true }
 	s.Audit = func(_ context.Context, q access.Query) (page access.Page, _ error) {
 		for i, e := range newestFirst {
+			if q.Narrow != nil {
+				doc, err := json.Marshal(e)
+				if err := errors.Join(err, q.Narrow(doc, &e)); err != nil {
+					return page, err
+				}
+			}
 			if uint64(i) >= q.Before && !e.At.Before(q.From) && (q.To.IsZero() || e.At.Before(q.To)) && (q.Who == "" || q.Who == e.Who) {
 				page.Entries, page.Next = append(page.Entries, e), uint64(i+1)
 			}
@@ -251,7 +258,7 @@ func TestChangesOfAFormerScope(t *testing.T) {
 			change(10, "monitors/later", `{"name":"later","on":"WEB"}`, `{"name":"later","on":"WEB","every":"5s"}`),
 			departure,
 			change(30, "monitors/earlier", `{"name":"earlier","on":"WEB"}`, `{"name":"earlier","on":"WEB","every":"5s"}`))
-		s.Silences = func(context.Context) ([]alert.Silence, error) {
+		s.Silences = func(context.Context, record.Range) ([]alert.Silence, error) {
 			return []alert.Silence{{Name: "work", On: []futago.FacilityID{"WEB"}, From: ago(40), Until: ago(5)}}, nil
 		}
 		for _, limit := range []int{1, 100} {

@@ -18,10 +18,10 @@ type evidenceReply struct {
 
 var evidenceQuery = serve.Query[evidenceReply]{Path: "/peer/v1/monitor-evidence", What: "the results of monitors"}
 
-func (s Service) answerEvidence(ctx context.Context, _ url.Values) (reply evidenceReply, _ error) {
+func (s Service) answerEvidence(ctx context.Context, params url.Values) (reply evidenceReply, _ error) {
 	e, err := s.MonitorEngine()
 	if err == nil {
-		reply.Nodes, err = e.Evidence(ctx)
+		reply.Nodes, err = e.Evidence(ctx, params.Get("on"))
 	}
 	return reply, err
 }
@@ -33,7 +33,11 @@ func evidenceFor(ctx context.Context, s Service, q alert.Query) alert.Evidence {
 	}
 	ctx, cancel := context.WithTimeout(ctx, evidenceTimeout)
 	defer cancel()
-	reply, err := evidenceQuery.Ask(ctx, s.Host, nil, s.answerEvidence)
+	var params url.Values
+	if q.OwnStatus {
+		params = url.Values{"on": {q.On}}
+	}
+	reply, err := evidenceQuery.Ask(ctx, s.Host, params, s.answerEvidence)
 	if err != nil {
 		s.Env.Log.Debug("cannot read the results of monitors", "err", err)
 		return nil

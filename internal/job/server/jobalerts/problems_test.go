@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/task/tasktest"
 	"github.com/futago/futago/internal/task/tasktest/replicatest"
@@ -287,7 +288,9 @@ func TestSimPollThatIsAlwaysLate(t *testing.T) {
 
 type storedSessions struct{ *task.Replica }
 
-func (storedSessions) JobUnits(context.Context) ([]futago.JobUnitHead, error) { return nil, nil }
+func (storedSessions) JobUnits(context.Context, record.Range) ([]futago.JobUnitHead, error) {
+	return nil, nil
+}
 
 func (r storedSessions) Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error) {
 	return r.Store.Sessions(ctx, q)

@@ -48,34 +48,32 @@ const classMiss record.Class[miss] = "missed trigger start"
 
 // watchedTrigger is an enabled trigger.
 type watchedTrigger struct {
-	futago.Trigger
+	*futago.Trigger
 	compiled  *trigger.Trigger
 	invalid   error
 	calendars []futago.Calendar // all of them
 }
 
 func watchTriggers() *task.View[[]watchedTrigger] {
-	calendars := task.WatchCalendars()
-	return task.Watch(func(ctx context.Context, r *task.Replica, _ []watchedTrigger) (list []watchedTrigger, _ error) {
-		stored, err1 := r.ZonedTriggers(ctx)
-		definitions, err2 := r.ZonedCalendars(ctx)
-		times, err3 := calendars.Get(ctx, r)
-		nodes, err4 := r.Repository(ctx)
-		if err := errors.Join(err1, err2, err3, err4); err != nil {
+	return task.Watch(func(ctx context.Context, r *task.Replica, _ []watchedTrigger) ([]watchedTrigger, error) {
+		stored, errStored := task.CompiledTriggers.Of(r).Get(ctx, r)
+		nodes, err := r.Repository(ctx)
+		if err := errors.Join(errStored, err); err != nil {
 			return nil, err
 		}
-		for _, t := range stored {
+		list := make([]watchedTrigger, 0, len(stored.List))
+		for _, t := range stored.List {
 			if t.Disabled {
 				continue
 			}
-			compiled, err := trigger.New(t, times.Compiled)
-			if err == nil {
-				err = checkNodes(&t, nodes)
+			invalid := t.Invalid
+			if invalid == nil {
+				invalid = checkNodes(&t.Trigger, nodes)
 			}
-			list = append(list, watchedTrigger{t, compiled, err, definitions})
+			list = append(list, watchedTrigger{&t.Trigger, t.Ready, invalid, stored.Calendars.Stored})
 		}
 		return list, nil
-	}, task.Triggers, task.Nodes, calendars)
+	}, task.TriggerSources, task.Nodes)
 }
 
 func checkNodes(t *futago.Trigger, nodes *node.Index) (err error) {
@@ -136,34 +134,28 @@ func (r *round) checkTriggers(ctx context.Context) error {
 	if err != nil || len(list)+len(r.jobs.misses) == 0 {
 		return err
 	}
-	stored, err := r.replica.Store.TriggerStates(ctx)
-	if err != nil {
-		return err
+	isEnabled := func(name string) bool {
+		_, found := slices.BinarySearchFunc(list, name, func(t watchedTrigger, name string) int { return cmp.Compare(t.Name, name) })
+		return found
 	}
-	states := map[string]futago.TriggerState{}
-	for _, s := range stored {
-		states[s.Trigger] = s
-	}
-	enabled := map[string]bool{}
 	for i := range list {
-		enabled[list[i].Name] = true
 		if r.full() {
 			return nil
 		}
-		if err := r.checkTrigger(ctx, &list[i], states[list[i].Name]); err != nil {
+		if err := r.checkTrigger(ctx, &list[i]); err != nil {
 			return err
 		}
 	}
-	maps.DeleteFunc(r.jobs.unwatched, func(name string, _ time.Time) bool { return !enabled[name] })
+	maps.DeleteFunc(r.jobs.unwatched, func(name string, _ time.Time) bool { return !isEnabled(name) })
 	for name, m := range r.jobs.misses {
-		if !enabled[name] && !r.full() {
+		if !isEnabled(name) && !r.full() {
 			r.closeMiss(m, alert.Removed, jobfact.TriggerGone.New(name))
 		}
 	}
 	return nil
 }
 
-func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futago.TriggerState) error {
+func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger) error {
 	now := r.Env.Now().UTC()
 	m, known := r.jobs.misses[t.Name]
 	obstacle, err := r.obstacle(ctx, t, now)
@@ -175,8 +167,12 @@ func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futag
 	case m.Blocked, m.At.After(now.Add(time.Minute)): // a clock that was ahead would keep it open
 		m.Blocked, m.At = false, now
 		return r.keep(m)
-	case state.Problem != "" || !known || state.Session == "":
+	case !known:
 		return nil
+	}
+	state, _, err := r.replica.Store.TriggerState(ctx, t.Name)
+	if err != nil || state.Problem != "" || state.Session == "" {
+		return err
 	}
 	s, err := r.replica.Store.Session(ctx, state.Session)
 	switch {

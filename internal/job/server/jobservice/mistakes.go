@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/jobtext"
 	"github.com/futago/futago/internal/job/trigger"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/site/kinds"
 )
 
@@ -49,7 +50,7 @@ func (s Service) checkMistakes(ctx context.Context, u futago.JobUnit) (warnings 
 		return nil, err
 	}
 	stored, _ := s.JobUnit(ctx, u.ID) // a new unit has none
-	triggers, errTriggers := kinds.TriggersOf(ctx, replica.Records(), []futago.JobUnit{u})
+	triggers, errTriggers := kinds.TriggersOf(ctx, catalog.Of(replica, nil), []futago.JobUnit{u})
 	w, err := s.surroundingsOf(ctx, nil)
 	if err := cmp.Or(errTriggers, err); err != nil {
 		return nil, err

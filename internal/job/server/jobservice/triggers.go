@@ -17,8 +17,10 @@ import (
 	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/server/scheduler"
 	"github.com/futago/futago/internal/job/trigger"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/service"
@@ -109,18 +111,22 @@ func (w *surroundings) arm(t futago.Trigger) (*trigger.Trigger, error) {
 	return x, nil
 }
 
-func (s Service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err error) {
-	w, err := s.surroundings(ctx)
-	if err != nil {
-		return nil, err
-	}
+func (s Service) Triggers(ctx context.Context, within record.Range) (list []futago.TriggerStatus, err error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return nil, err
 	}
-	all, err := replica.Store.Triggers(ctx)
+	all, err := resource.Selected(ctx, catalog.Of(replica, nil), kinds.Triggers, within)
+	if len(all) == 0 || err != nil {
+		return nil, err
+	}
+	w, err := s.surroundingsOf(ctx, all)
 	if err != nil {
 		return nil, err
+	}
+	unitOf := make(map[futago.JobID][]futago.JobUnit, len(w.units))
+	for i := range w.units {
+		unitOf[w.units[i].ID] = w.units[i : i+1]
 	}
 	waiting, err := ledger.Ledger{Replica: replica}.Waiting(ctx)
 	if err != nil {
@@ -134,13 +140,16 @@ func (s Service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 	if err != nil {
 		return nil, err
 	}
-	states, err := replica.Store.TriggerStates(ctx)
 	secrets := secretNamesOf(w.units)
 	old := s.oldAgents(ctx, all)
 	for _, t := range all {
 		st := futago.TriggerStatus{Trigger: t, Waiting: files[t.Name]}
 		st.Start = secrets.mask(t.Start)
-		state := triggerState(states, t.Name)
+		state, _, err := replica.Store.TriggerState(ctx, t.Name)
+		if err != nil {
+			return nil, err
+		}
+		state.Trigger, w.units = t.Name, unitOf[t.Start.Unit]
 		st.Session, st.LeftOut, st.Problem = state.Session, state.LeftOut, state.Problem
 		x, err := w.arm(t)
 		if err != nil {
@@ -165,7 +174,7 @@ func (s Service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 		}
 		list = append(list, st)
 	}
-	return list, err
+	return list, nil
 }
 
 // oldAgents asks the leader only if a trigger watches files. The triggers are also listed while no manager leads.
@@ -183,11 +192,15 @@ func (s Service) scheduleDoubts(ctx context.Context, units []futago.JobUnit) (li
 	if err != nil {
 		return nil, err
 	}
-	all, err := kinds.TriggersOf(ctx, replica.Store.Records(), units)
+	all, err := kinds.TriggersOf(ctx, catalog.Of(replica, nil), units)
 	if len(all) == 0 {
 		return nil, err
 	}
-	states, errStates := replica.Store.TriggerStates(ctx)
+	names := make([]string, len(all))
+	for i := range all {
+		names[i] = all[i].Name
+	}
+	states, errStates := replica.Store.StatesOfTriggers(ctx, names...)
 	for _, t := range all {
 		i := slices.IndexFunc(units, func(u futago.JobUnit) bool { return u.ID == t.Start.Unit })
 		if t.Schedule != nil && i >= 0 {
@@ -340,9 +353,9 @@ func (s Service) ChangePlannedRun(ctx context.Context, a service.Actor, name str
 	if err != nil {
 		return run, err
 	}
-	states, errStates := replica.Store.TriggerStates(ctx) // first, so that a later change of the trigger is a conflict
+	states, errStates := replica.Store.StatesOfTriggers(ctx, name) // first, so that a later change of the trigger is a conflict
 	t, errTrigger := replica.Store.Trigger(ctx, name)
-	units, errUnits := replica.Store.JobUnits(ctx)
+	units, errUnits := resource.Selected(ctx, catalog.Of(replica, nil), kinds.JobUnits, record.Range{Names: []string{string(t.Start.Unit)}})
 	site, errSite := replica.Zone(ctx)
 	definitions, err := replica.ZonedCalendars(ctx)
 	if err := cmp.Or(errStates, errTrigger, errUnits, errSite, err); err != nil {

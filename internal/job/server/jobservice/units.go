@@ -12,17 +12,18 @@ import (
 	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/manager/serve"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/service"
 )
 
-func (s Service) JobUnits(ctx context.Context) (heads []futago.JobUnitHead, err error) {
+func (s Service) JobUnits(ctx context.Context, within record.Range) (heads []futago.JobUnitHead, err error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return nil, err
 	}
-	units, err := replica.Store.JobUnits(ctx)
+	units, err := resource.Selected(ctx, catalog.Of(replica, nil), kinds.JobUnits, within)
 	for i := range units {
 		heads = append(heads, units[i].Head())
 	}
@@ -92,7 +93,7 @@ func (s Service) setUnits(ctx context.Context, a service.Actor, list []futago.Jo
 	}
 	doubts = append(doubts, queueDoubts(ctx, s, list)...)
 	if c, err := s.Catalog(); err == nil {
-		unfit, err := catalog.Unfit(ctx, c.Reader, list...)
+		unfit, err := catalog.Unfit(ctx, c, list...)
 		if err != nil {
 			doubts = append(doubts, "cannot check its triggers: "+err.Error())
 		}

@@ -37,13 +37,13 @@ type Runner struct {
 	env       task.Env
 	scheduler *scheduler.Scheduler
 	notify    func(...futago.FacilityID)
-	stored    *task.View[*compiledSet]
 	pauses    *task.View[[]batch.Pause]
-	sources   task.Sources // stored and the nodes
+	sources   task.Sources // of the triggers and the nodes
 
 	mu                task.Mutex // guards the fields below; held throughout a state transition
 	replica           *task.Replica
 	loaded            task.Revision
+	written           task.Cursor // of the triggers that were loaded
 	active            map[string]*activeTrigger
 	disabled          map[string]*futago.TriggerFile // file triggers, which still watch
 	sorted, listening []*activeTrigger               // all active ones, and those for events, by name
@@ -72,9 +72,8 @@ type activeTrigger struct {
 
 // New creates a runner. It calls notify with the nodes whose file watches have changed.
 func New(env task.Env, jobs *scheduler.Scheduler, notify func(...futago.FacilityID)) *Runner {
-	stored := watchTriggers()
 	return &Runner{
-		env: env, scheduler: jobs, notify: notify, stored: stored, sources: task.From(stored, task.Nodes),
+		env: env, scheduler: jobs, notify: notify, sources: task.From(task.TriggerSources, task.Nodes),
 		pauses: task.WatchAll(batch.StoredPauses),
 		skips:  map[string]*skips{}, mu: task.NewMutex(), wake: make(chan struct{}, 1),
 	}
@@ -159,7 +158,7 @@ func (r *Runner) evaluate(ctx context.Context, replica *task.Replica) (next time
 // one may have been committed. The caller holds mu.
 func (r *Runner) invalidateOn(err error) {
 	if err != nil {
-		r.loaded, r.active = task.Revision{}, nil
+		r.loaded, r.written, r.active = task.Revision{}, task.Cursor{}, nil
 	}
 }
 
@@ -174,7 +173,7 @@ func (r *Runner) Load(ctx context.Context, replica *task.Replica) (active []stri
 	return slices.Sorted(maps.Keys(r.active)), len(*r.watches.Load()), nil
 }
 
-// load reads the triggers if they have changed or were invalidated. The caller holds mu.
+// load reads the triggers that have changed, or all after they were invalidated. The caller holds mu.
 func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 	current := r.sources.Revision(replica) // before reading, so that no change is missed
 	if r.loaded == current {
@@ -184,37 +183,56 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 	if err != nil {
 		return err
 	}
-	stored, err := r.stored.Get(ctx, replica)
-	if err != nil {
-		return err
-	}
-	states, err := replica.Store.TriggerStates(ctx)
+	written, cursor, known := r.written.Written(replica, string(task.Triggers))
+	stored, err := task.CompiledTriggers.Of(replica).Get(ctx, replica)
 	if err != nil {
 		return err
 	}
 	before := r.active
+	// continued returns the entry of a trigger whose definition and state are those that were loaded.
+	continued := func(t *task.CompiledTrigger) *activeTrigger {
+		a := before[t.Name]
+		if _, isWritten := slices.BinarySearch(written, t.Name); !known || isWritten || a == nil || a.Trigger != t.Ready {
+			return nil
+		}
+		return a
+	}
+	states := map[string]futago.TriggerState{}
+	for _, t := range stored.List {
+		if continued(t) != nil || t.Disabled && t.File == nil {
+			continue
+		}
+		state, found, err := replica.Store.TriggerState(ctx, t.Name)
+		if err != nil {
+			return err
+		}
+		if found {
+			states[t.Name] = state
+		}
+	}
 	if r.replica != replica {
 		before, r.scanned = nil, replica.Machine.Applied().NextEvent-1
 	}
 	if err := r.loadArrivals(ctx, replica); err != nil {
 		return err
 	}
-	all, stateOf, places := map[string]*activeTrigger{}, map[string]futago.TriggerState{}, origins{}
-	for _, s := range states {
-		stateOf[s.Trigger] = s
-	}
-	r.sorted, r.listening, r.disabled = nil, nil, map[string]*futago.TriggerFile{}
-	for _, t := range stored.list {
-		state, known := stateOf[t.Name]
+	all, places := make(map[string]*activeTrigger, len(stored.List)), origins{}
+	r.sorted, r.listening, r.disabled = make([]*activeTrigger, 0, len(stored.List)), nil, map[string]*futago.TriggerFile{}
+	for _, t := range stored.List {
+		state, hasState := states[t.Name]
 		if t.Disabled && t.File != nil {
 			r.disabled[t.Name] = t.File
 			r.paused[t.Name] = &activeTrigger{Trigger: &trigger.Trigger{Trigger: t.Trigger}, state: state}
 		}
-		if t.Disabled || !known {
+		a := continued(t)
+		isNew := a == nil
+		if t.Disabled || isNew && !hasState {
 			continue
 		}
-		a := &activeTrigger{Trigger: t.ready, state: state}
-		err = t.err
+		if isNew {
+			a = &activeTrigger{Trigger: t.Ready, state: state}
+		}
+		err = t.Invalid
 		if err == nil && t.Event != nil && t.Event.From != nil {
 			a.origins, err = places.of(nodes, t.Event.From)
 		}
@@ -222,18 +240,17 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 			r.env.Log.Error("skipping invalid trigger", "trigger", t.Name, "err", err)
 			continue
 		}
-		r.resume(a, before[t.Name])
-		all[t.Name] = a
-	}
-	for _, name := range slices.Sorted(maps.Keys(all)) {
-		r.sorted = append(r.sorted, all[name])
-		if all[name].Event != nil {
-			r.listening = append(r.listening, all[name])
+		if isNew {
+			r.resume(a, before[t.Name])
+		}
+		all[t.Name], r.sorted = a, append(r.sorted, a)
+		if a.Event != nil {
+			r.listening = append(r.listening, a)
 		}
 	}
-	r.replica, r.loaded, r.active = replica, current, all
+	r.replica, r.loaded, r.written, r.active = replica, current, cursor, all
 	r.updateWatches(nodes)
-	if err := r.pruneProgress(ctx, states); err != nil {
+	if err := r.pruneProgress(ctx, stored.List); err != nil {
 		r.invalidateOn(err) // no agent may claim a record that is half inherited
 		return err
 	}

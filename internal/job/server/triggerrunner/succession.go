@@ -15,11 +15,12 @@ import (
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/consumed"
+	"github.com/futago/futago/internal/task"
 )
 
 // pruneProgress makes the records follow the watches. That of a removed trigger goes to its
 // successor, or waits for one. Those of other watches that have ended are deleted. The caller holds mu.
-func (r *Runner) pruneProgress(ctx context.Context, states []futago.TriggerState) error {
+func (r *Runner) pruneProgress(ctx context.Context, stored []*task.CompiledTrigger) error {
 	if r.progressPruned {
 		return nil
 	}
@@ -40,7 +41,7 @@ func (r *Runner) pruneProgress(ctx context.Context, states []futago.TriggerState
 			return err
 		}
 		w, inForce := watched[d.Name]
-		exists := slices.ContainsFunc(states, func(s futago.TriggerState) bool { return s.Trigger == h.Watch.Trigger })
+		exists := slices.ContainsFunc(stored, func(t *task.CompiledTrigger) bool { return t.Name == h.Watch.Trigger })
 		expired := !h.Removed.IsZero() && r.clock().Sub(h.Removed) > consumed.Succession
 		done := false
 		switch {

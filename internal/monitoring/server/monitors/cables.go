@@ -44,7 +44,7 @@ func (c *config) monitoredAs(name string, device futago.FacilityID) futago.Facil
 		}
 		id = named[0]
 	}
-	if id == device || !c.relations().monitored[id] {
+	if id == device || c.byNode[id] == nil {
 		return ""
 	}
 	return id
@@ -52,7 +52,7 @@ func (c *config) monitoredAs(name string, device futago.FacilityID) futago.Facil
 
 // portsOf returns the check that knows a node's ports, or nil.
 func (c *config) portsOf(node futago.FacilityID) *instance {
-	for _, in := range c.partPollers()[node] {
+	for _, in := range c.checksOf(node, (*instance).pollsParts) {
 		if len(in.state.Ports()) > 0 {
 			return in
 		}
@@ -172,7 +172,7 @@ func (e *Engine) relateEvent(c *config, s *alert.Signal, name string) (counts bo
 // withLostPort has the failure of a node's host check name the port that leads to it, if that is down. The caller holds mu.
 func (e *Engine) withLostPort(c *config, in *instance, s alert.Signal) alert.Signal {
 	isFailure := s.Concern != alert.Threshold && !s.Priority.Closes() && !s.NoData
-	if !isFailure || len(e.cabled[in.node]) == 0 || !slices.Contains(c.relations().hostChecks[in.node], in) {
+	if !isFailure || len(e.cabled[in.node]) == 0 || !in.checksHost() || c.find(in.target) != in {
 		return s
 	}
 	for _, device := range e.cabled[in.node] {

@@ -17,7 +17,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/safemode"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -29,40 +28,43 @@ const startPace = time.Millisecond
 
 // config is the monitoring configuration at one moment. It is immutable.
 type config struct {
-	revision  task.Revision
+	revision task.Revision
+	// basis is the revision of what can affect any instance, such as credentials.
+	basis     task.Revision
 	records   record.Reader
 	log       record.Log
 	nodes     *node.Index
-	monitors  map[string]*definition
 	calendars map[string]*calendar.Calendar
 	stored    []futago.Calendar
-	instances []*instance // sorted by target
-	plans     map[futago.FacilityID]nodePlan
-	upgrades  upgrades
-	faults    map[string]*futago.Fact // by monitor
-	omitted   int                     // instances over the limit
+
+	definitions []*definition // sorted by name
+	monitors    map[string]*definition
+	monitorsOn  map[futago.FacilityID][]*definition // the enabled ones, by their node or scope
+
+	instances []*instance                       // sorted by target
+	byNode    map[futago.FacilityID][]*instance // likewise
+	// unprepared has the nodes of the instances with an error, which each load tries again.
+	unprepared []futago.FacilityID
+	plans      map[futago.FacilityID]nodePlan
+	upgrades   upgrades
+	faults     map[string]*futago.Fact // by monitor
+	omitted    int                     // instances over the limit
 	// alerting has the pairs with open alerts. Only the config before a leader's first has it.
 	alerting map[target]bool
-
-	contacts func() map[futago.FacilityID][]*instance // see findContacts, which runs on first use
-	// primaries is findPrimaries, likewise.
-	primaries func() primaries
-	// relations is findRelations, likewise.
-	relations func() relations
-	// partPollers is findPartPollers, likewise.
-	partPollers func() map[futago.FacilityID][]*instance
-	templates   []templates.Template // the site's own
+	// siteChecks is findSiteChecks, which runs on first use.
+	siteChecks func() map[server][]*instance
+	// downOf has the member of each template that says whether its service is down.
+	downOf func() map[string]string
 	// dependencies has those on parents, by each node or scope that they are on.
 	dependencies func() map[futago.FacilityID][]*alert.Dependency
 
-	keys     resource.Keys
-	devices  func() (*deviceData, error)               // loads them on first use
-	vias     map[futago.FacilityID]futago.FacilityID   // what nodes inherit
-	relays   map[futago.FacilityID]*relayGroup         // by via
-	relaying map[futago.FacilityID][]futago.FacilityID // the vias of each member
+	keys      resource.Keys
+	devices   func() (*deviceData, error)               // loads them on first use
+	viaCounts map[futago.FacilityID]int                 // how many instances have each via
+	relays    map[futago.FacilityID]*relayGroup         // by via
+	relaying  map[futago.FacilityID][]futago.FacilityID // the vias of each member
 
-	credentials     monitoring.CredentialSet
-	credentialNames map[futago.FacilityID][]string // of each node, with those of its scopes
+	credentials monitoring.CredentialSet
 }
 
 // definition is a monitor with its secrets opened.
@@ -73,6 +75,8 @@ type definition struct {
 	masked   sharedMask
 	object   safemode.Object
 	slow     atomic.Bool // its last PromQL query was slow
+	// fault is why it cannot report its problem, if it judges anything.
+	fault *futago.Fact
 	// ofNodes replace it on the nodes that have values of their own.
 	ofNodes map[futago.FacilityID]*definition
 	// withoutParts replaces it until the upgrade of checks, if it leaves optional parts open.
@@ -99,8 +103,9 @@ func (t target) compare(other target) int {
 }
 
 func (c *config) find(t target) *instance {
-	if i, found := slices.BinarySearchFunc(c.instances, t, (*instance).compare); found {
-		return c.instances[i]
+	list := c.byNode[t.node]
+	if i, found := slices.BinarySearchFunc(list, t, (*instance).compare); found {
+		return list[i]
 	}
 	return nil
 }
@@ -115,10 +120,11 @@ type views struct {
 	calendars    *task.View[*task.Calendars]
 	devices      *task.View[*deviceData]
 	credentials  *task.View[[]*monitoring.Credential]
-	templates    *task.View[[]templates.Template]
+	downOf       *task.View[func() map[string]string]
 	dependencies *task.View[[]alert.Dependency]
 	upgrades     *task.View[upgrades]
 	all          task.Sources // these and the nodes
+	basis        task.Sources
 	keys         resource.Keys
 }
 
@@ -142,6 +148,7 @@ func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
 		}
 		revision, ofUses := sharedRevision(m), useRevisions(&m)
 		d := &definition{Policy: monitoring.NewPolicy(&m), revision: revision, err: resource.Open(&m, keys), object: safemode.Of(safemode.Monitors, doc)}
+		d.fault = faultOf(d)
 		return d.withUses(ofUses, previous(&m)), nil
 	}
 	monitors = task.WatchObjects(safemode.Monitors, func(doc record.Doc) (*definition, error) {
@@ -154,10 +161,11 @@ func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
 	upgraded := watchUpgrades()
 	calendars, devices := task.WatchCalendars(), watchDeviceData(names)
 	credentials := task.WatchAll(record.Class[*monitoring.Credential](monitoring.Credentials.Class))
-	own := task.WatchAll(templates.Templates.Records())
+	downOf := watchDownMonitors()
 	dependencies := task.WatchAll(alert.Dependencies.Records())
-	all := task.From(monitors, calendars, devices, credentials, own, dependencies, upgraded, task.Nodes)
-	return views{monitors, calendars, devices, credentials, own, dependencies, upgraded, all, keys}
+	all := task.From(monitors, calendars, devices, credentials, downOf, dependencies, upgraded, task.Nodes)
+	basis := task.From(calendars, devices, credentials, upgraded)
+	return views{monitors, calendars, devices, credentials, downOf, dependencies, upgraded, all, basis, keys}
 }
 
 // outdated reports whether anything that c was made from has changed.
@@ -184,37 +192,28 @@ func (v views) monitorsAndNodes(ctx context.Context, replica *task.Replica) (lis
 	return list, nodes, err
 }
 
-func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*config, error) {
-	c := &config{revision: v.all.Revision(replica), records: replica.Records(), monitors: map[string]*definition{}}
+// load returns the stored configuration, and how it differs from old.
+func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*config, change, error) {
+	c := &config{revision: v.all.Revision(replica), basis: v.basis.Revision(replica), records: replica.Records()}
 	list, nodes, err := v.monitorsAndNodes(ctx, replica)
 	calendars, errCalendars := v.calendars.Get(ctx, replica)
 	credentials, errCredentials := v.credentials.Get(ctx, replica)
-	own, errTemplates := v.templates.Get(ctx, replica)
+	downOf, errTemplates := v.downOf.Get(ctx, replica)
 	dependencies, errDependencies := v.dependencies.Get(ctx, replica)
 	upgraded, errUpgrades := v.upgrades.Get(ctx, replica) // after the monitors, so that none is newer than its mark
 	if err := errors.Join(err, errCalendars, errCredentials, errTemplates, errDependencies, errUpgrades); err != nil {
-		return nil, err
+		return nil, change{}, err
 	}
 	c.upgrades = upgraded
-	list = upgraded.applied(list)
 	c.nodes, c.stored, c.calendars = nodes, calendars.Stored, calendars.Compiled
-	c.templates = own
-	for _, d := range list {
-		c.monitors[d.Name] = d
-	}
+	c.keys, c.downOf = v.keys, downOf
+	c.setMonitors(upgraded.applied(list), old)
 	c.faults = c.findFaults()
-	c.keys, c.vias = v.keys, c.inheritedVias(old)
 	c.devices = sync.OnceValues(func() (*deviceData, error) { return v.devices.Get(ctx, replica) })
-	c.setCredentials(credentials, old)
-	c.expand(list, old, monitoring.MaxPairs)
-	c.primaries = sync.OnceValue(c.findPrimaries)
-	c.relations = sync.OnceValue(c.findRelations)
-	c.partPollers = sync.OnceValue(c.findPartPollers)
-	c.contacts = sync.OnceValue(c.findContacts)
+	c.setCredentials(credentials)
+	c.siteChecks = sync.OnceValue(c.findSiteChecks)
 	c.dependencies = sync.OnceValue(func() map[futago.FacilityID][]*alert.Dependency { return byDependent(dependencies) })
-	c.planAgents()
-	c.planRelays()
-	return c, nil
+	return c, c.follow(old, monitoring.MaxPairs), nil
 }
 
 // reload applies the stored configuration. A changed instance keeps its state.
@@ -232,7 +231,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 		}
 		old.faults = faults
 	}
-	c, err := e.views.load(ctx, replica, old)
+	c, ch, err := e.views.load(ctx, replica, old)
 	if err == nil && first {
 		err = errors.Join(e.restore(ctx, replica.Records(), c), e.pruneCursors(ctx, replica))
 	}
@@ -240,8 +239,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 		return err
 	}
 	c.log = e.env.RecordLog(replica)
-	added := slices.DeleteFunc(slices.Clone(c.instances), func(in *instance) bool { return old.find(in.target) == in })
-	replaced := slices.DeleteFunc(slices.Clone(old.instances), func(in *instance) bool { return c.find(in.target) == in })
+	added, replaced := ch.added, ch.replaced
 	e.mu.Lock()
 	for _, in := range replaced {
 		in.stop()
@@ -277,7 +275,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 		e.start(ctx, in, time.Duration(len(added))*startPace)
 	}
 	e.chooseRelays()
-	if nodes := append(c.replanned(old), c.replannedRelays(old)...); len(nodes) > 0 {
+	if nodes := append(c.replanned(ch.nodes, old), c.replannedRelays(old)...); len(nodes) > 0 {
 		e.o.Agents.News(nodes...)
 	}
 	return nil

@@ -6,25 +6,16 @@ import (
 	"github.com/futago/futago/internal/resource"
 )
 
-func (c *config) setCredentials(list []*monitoring.Credential, old *config) {
-	c.credentials, c.credentialNames = monitoring.CredentialSet{}, old.credentialNames
+func (c *config) setCredentials(list []*monitoring.Credential) {
+	c.credentials = monitoring.CredentialSet{}
 	for _, k := range list {
 		c.credentials[k.Name] = k
-	}
-	if c.nodes == old.nodes {
-		return
-	}
-	c.credentialNames = map[futago.FacilityID][]string{}
-	for _, n := range c.nodes.Members(futago.ScopeAll) {
-		if names := monitoring.CredentialsOf(c.nodes, n); len(names) > 0 {
-			c.credentialNames[n.ID] = names
-		}
 	}
 }
 
 func (c *config) credentialFor(m *monitoring.Monitor, id futago.FacilityID) (*monitoring.Credential, error) {
 	n, _ := c.nodes.Node(id)
-	return c.credentials.For(&m.Check, &n, c.credentials.OfUse(m.AccountUse(), c.credentialNames[id]))
+	return c.credentials.For(&m.Check, &n, c.credentials.OfUse(m.AccountUse(), monitoring.CredentialsOf(c.nodes, &n)))
 }
 
 // sameCredential reports whether an instance of an unchanged monitor and node still signs in as it did.

@@ -81,7 +81,7 @@ func (e *Engine) walk(ctx context.Context, q device.WalkRequest) (page device.Wa
 		return page, err
 	}
 	n = *credential.OnNode(&n)
-	if via := c.vias[n.ID]; via != "" {
+	if via := monitoring.ViaOf(c.nodes, &n); via != "" {
 		return e.walkVia(ctx, c, via, q, &n)
 	}
 	return checks.Walk(ctx, q, &n, e.o.Keys, testLimit)

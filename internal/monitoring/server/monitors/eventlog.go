@@ -89,7 +89,7 @@ func (d delivery) takeRecord(b *record.Batch, in *instance, entry *monitoring.En
 
 // pruneBookmarks deletes the bookmarks that no monitor uses.
 func (e *Engine) pruneBookmarks(ctx context.Context, c *config) error {
-	docs, err := c.records.Scan(ctx, string(bookmarks), record.Range{})
+	docs, err := c.records.Scan(ctx, string(bookmarks), record.Range{OnlyNames: true})
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, d := range docs {

@@ -7,14 +7,14 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 )
 
-// Evidence returns whether the monitors of each node have all found it healthy.
-func (e *Engine) Evidence(ctx context.Context) (alert.Evidence, error) {
+// Evidence returns whether the monitors of each node have all found it healthy. on, if set, is the only node or scope.
+func (e *Engine) Evidence(ctx context.Context, on string) (alert.Evidence, error) {
 	c, err := e.current(ctx)
 	if err != nil {
 		return nil, err
 	}
-	evidence := make(alert.Evidence, len(c.plans))
-	for _, in := range c.instances {
+	evidence := alert.Evidence{}
+	for in := range c.selected(monitoring.Query{On: on}, target{}) {
 		if in.monitor == monitoring.AgentConnection || evidence[in.node] == alert.Unknown {
 			continue
 		}

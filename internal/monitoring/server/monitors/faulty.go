@@ -15,16 +15,20 @@ import (
 // faultyAlert is that of a monitor which an earlier release has stored although it cannot report its problem. Its key is the monitor.
 const faultyAlert = "monitor-faulty"
 
-// findFaults returns the first fault of each enabled monitor that judges anything. It waits for the upgrade of checks,
-// whose summary then has these alerts.
+// faultOf returns the first fault of an enabled monitor that judges anything, or nil.
+func faultOf(d *definition) *futago.Fact {
+	if list := d.Faults(); len(list) > 0 && !d.Disabled && !d.OnlyRecords() {
+		return list[0]
+	}
+	return nil
+}
+
+// findFaults waits for the upgrade of checks, whose summary then has these alerts.
 func (c *config) findFaults() map[string]*futago.Fact {
 	faults := map[string]*futago.Fact{}
-	for name, d := range c.monitors {
-		if !c.upgrades.done || d.Policy == nil || d.Disabled {
-			continue
-		}
-		if list := d.Faults(); len(list) > 0 && !d.OnlyRecords() {
-			faults[name] = list[0]
+	for _, d := range c.definitions {
+		if c.upgrades.done && d.fault != nil {
+			faults[d.Name] = d.fault
 		}
 	}
 	return faults

@@ -180,7 +180,7 @@ func (h logHolder) after(claimant logHolder) logHolder {
 
 // pruneLogs deletes the positions that no monitor uses.
 func (e *Engine) pruneLogs(ctx context.Context, c *config) error {
-	holders, err := c.records.Scan(ctx, string(logHolders), record.Range{})
+	holders, err := c.records.Scan(ctx, string(logHolders), record.Range{OnlyNames: true})
 	if err != nil {
 		return err
 	}

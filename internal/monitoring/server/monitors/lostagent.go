@@ -24,7 +24,7 @@ func (e *Engine) lostAgent(in *instance, p monitoring.Presence) *futago.Fact {
 		heard = time.Time{}
 	}
 	gone := departures[p.Departure].New(heard)
-	contacts := e.config.Load().contacts()[in.node]
+	contacts := e.config.Load().checksOf(in.node, (*instance).contacts)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, open := range in.state.Open() {
@@ -56,15 +56,9 @@ func hostAnswer(contacts []*instance, since time.Time) (said *futago.Fact) {
 	return said
 }
 
-// findContacts returns the ping and port checks of each node.
-func (c *config) findContacts() map[futago.FacilityID][]*instance {
-	contacts := map[futago.FacilityID][]*instance{}
-	for _, in := range c.instances {
-		pings := in.policy.Ping != nil && in.policy.Ping.Host == ""
-		connects := in.policy.TCP != nil && in.policy.TCP.Host == ""
-		if pings || connects {
-			contacts[in.node] = append(contacts[in.node], in)
-		}
-	}
-	return contacts
+// contacts reports whether an instance is a ping or port check of its own node.
+func (in *instance) contacts() bool {
+	pings := in.policy.Ping != nil && in.policy.Ping.Host == ""
+	connects := in.policy.TCP != nil && in.policy.TCP.Host == ""
+	return pings || connects
 }

@@ -46,17 +46,6 @@ func (in *instance) pollsParts() bool {
 	return in.policy.Kind.ListsPorts || in.policy.Kind.ListsSensors || in.policy.Kind.ShowsRestarts
 }
 
-// findPartPollers returns the instances that poll the parts of each node.
-func (c *config) findPartPollers() map[futago.FacilityID][]*instance {
-	found := map[futago.FacilityID][]*instance{}
-	for _, in := range c.instances {
-		if in.pollsParts() {
-			found[in.node] = append(found[in.node], in)
-		}
-	}
-	return found
-}
-
 // polls reports whether an instance could show a condition.
 func (in *instance) polls(c alert.PartCondition) bool {
 	if _, isLink := c.Port(); isLink {
@@ -94,7 +83,7 @@ func (e *Engine) FindPort(node futago.FacilityID, name, index string) (port even
 	if c == nil {
 		return port, false
 	}
-	for _, in := range c.partPollers()[node] {
+	for _, in := range c.checksOf(node, (*instance).pollsParts) {
 		known, isKnown := in.state.FindPort(name, index)
 		if isKnown && (!found || port.Quiet) {
 			port, found = eventrule.Port{Name: known.Key, Alias: known.Alias, Quiet: known.Quiet, Shut: known.IsShut()}, true
@@ -133,7 +122,7 @@ func (c *config) hasNode(id futago.FacilityID) bool {
 
 // requestPolls is for an event that has just arrived. The caller holds mu.
 func (e *Engine) requestPolls(c *config, node futago.FacilityID, condition alert.PartCondition) {
-	for _, in := range c.partPollers()[node] {
+	for _, in := range c.checksOf(node, (*instance).pollsParts) {
 		if in.polls(condition) {
 			in.eventPolls.atOnce, in.eventPolls.after = true, time.Now().Add(alert.CacheTime+time.Second)
 			in.eventPolls.gap = eventPollGap

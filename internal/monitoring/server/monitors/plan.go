@@ -4,7 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"slices"
+	"sync"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
@@ -26,31 +28,46 @@ func digest[T any](v T) string {
 	return resource.Revision(doc)
 }
 
-func (c *config) planAgents() {
+// planAgents works out the plans of some nodes, and takes the others from old.
+func (c *config) planAgents(nodes []futago.FacilityID, old *config) {
 	c.plans = map[futago.FacilityID]nodePlan{}
-	calendars := digest(c.stored)
-	for _, in := range c.instances {
-		if a := in.assignment; a != nil && in.via == "" {
-			p := c.plans[in.node]
-			inputs := p.revision + in.String() + in.definition.revision + a.Revision + a.Charset
-			if len(in.policy.Overrides) > 0 && a.Limits != nil { // they change with the node's scopes
-				inputs += digest(a.Limits)
-			}
-			if a.Calendar != "" {
-				inputs += calendars
-			}
-			if in.devices != nil {
-				inputs += in.devices.revision
-			}
-			c.plans[in.node] = nodePlan{append(p.assignments, a), resource.Revision([]byte(inputs))}
+	if old.plans != nil {
+		c.plans = maps.Clone(old.plans)
+	}
+	calendars := sync.OnceValue(func() string { return digest(c.stored) })
+	for _, id := range nodes {
+		if c.plans[id] = planOf(c.byNode[id], calendars); c.plans[id].assignments == nil {
+			delete(c.plans, id)
 		}
 	}
 }
 
-// replanned returns the nodes whose plans differ from those in an earlier configuration.
-func (c *config) replanned(old *config) (nodes []futago.FacilityID) {
-	for _, id := range c.nodes.Nodes(futago.ScopeAll) {
-		if c.plans[id].revision != old.plans[id].revision {
+// planOf returns the plan of a node's instances. calendars returns the revision of all calendars.
+func planOf(list []*instance, calendars func() string) (p nodePlan) {
+	for _, in := range list {
+		a := in.assignment
+		if a == nil || in.via != "" {
+			continue
+		}
+		inputs := p.revision + in.String() + in.definition.revision + a.Revision + a.Charset
+		if len(in.policy.Overrides) > 0 && a.Limits != nil { // they change with the node's scopes
+			inputs += digest(a.Limits)
+		}
+		if a.Calendar != "" {
+			inputs += calendars()
+		}
+		if in.devices != nil {
+			inputs += in.devices.revision
+		}
+		p = nodePlan{append(p.assignments, a), resource.Revision([]byte(inputs))}
+	}
+	return p
+}
+
+// replanned returns those of some nodes whose plans differ from those in an earlier configuration.
+func (c *config) replanned(among []futago.FacilityID, old *config) (nodes []futago.FacilityID) {
+	for _, id := range among {
+		if c.plans[id].revision != old.plans[id].revision && c.hasNode(id) {
 			nodes = append(nodes, id)
 		}
 	}

@@ -20,46 +20,32 @@ type server struct {
 	port string
 }
 
-// relations are those between the checks of different nodes.
-type relations struct {
-	// hostChecks are the checks that fail when a node is down: its pings, and that of its agent.
-	hostChecks map[futago.FacilityID][]*instance
-	monitored  map[futago.FacilityID]bool
-	servers    map[*instance]server
-	// ownChecks are the checks of each server on its own node, and siteChecks those on other nodes.
-	ownChecks, siteChecks map[server][]*instance
+// checksHost reports whether an instance fails when its node is down: it is a ping, or the check of the agent.
+func (in *instance) checksHost() bool {
+	pings := in.policy.Ping != nil && in.policy.Ping.Host == "" && !in.policy.ChecksLocalhost()
+	return pings || in.policy.Agent != nil
 }
 
-func (c *config) findRelations() relations {
-	x := relations{
-		hostChecks: map[futago.FacilityID][]*instance{}, monitored: map[futago.FacilityID]bool{},
-		servers: map[*instance]server{}, ownChecks: map[server][]*instance{}, siteChecks: map[server][]*instance{},
-	}
+// findSiteChecks returns the checks of each server that are on other nodes. Only a server's own check needs them.
+func (c *config) findSiteChecks() map[server][]*instance {
+	found := map[server][]*instance{}
 	for _, in := range c.instances {
-		x.monitored[in.node] = true
-		pings := in.policy.Ping != nil && in.policy.Ping.Host == "" && !in.policy.ChecksLocalhost()
-		if pings || in.policy.Agent != nil {
-			x.hostChecks[in.node] = append(x.hostChecks[in.node], in)
-		}
-		s, known := c.serverOf(in)
-		if !known {
-			continue
-		}
-		x.servers[in] = s
-		if s.node == in.node {
-			x.ownChecks[s] = append(x.ownChecks[s], in)
-		} else {
-			x.siteChecks[s] = append(x.siteChecks[s], in)
+		if s, known := c.serverOf(in); known && s.node != in.node {
+			found[s] = append(found[s], in)
 		}
 	}
-	return x
+	return found
 }
 
 func (in *instance) page() string { return in.policy.Page(in.host) }
 
 // serverOf returns the server of a web check whose URL has the address of exactly one node.
 func (c *config) serverOf(in *instance) (_ server, known bool) {
-	u, err := url.Parse(in.page())
+	page := in.page()
+	if page == "" {
+		return server{}, false
+	}
+	u, err := url.Parse(page)
 	if err != nil {
 		return server{}, false
 	}
@@ -86,8 +72,8 @@ func (c *config) hostOfSite(in *instance) futago.FacilityID {
 	if in.policy.HTTP == nil {
 		return ""
 	}
-	if host := c.relations().servers[in].node; host != in.node {
-		return host
+	if s, _ := c.serverOf(in); s.node != in.node {
+		return s.node
 	}
 	return ""
 }
@@ -95,7 +81,7 @@ func (c *config) hostOfSite(in *instance) futago.FacilityID {
 // explainersOfPage returns those of a web check that gets no response. It waits for the check of its host, but not for
 // the server's own check, which it explains in turn: whichever of the two fails first is sent.
 func (c *config) explainersOfPage(in *instance, now time.Time) (list []alert.Explainer) {
-	s, known := c.relations().servers[in]
+	s, known := c.serverOf(in)
 	if !known {
 		return nil
 	}
@@ -113,20 +99,25 @@ func (c *config) explainersOfResponse(in *instance) []alert.Explainer {
 
 // counterparts returns the server's own checks for a site, and its sites for its own check.
 func (c *config) counterparts(in *instance) []*instance {
-	x := c.relations()
-	s := x.servers[in]
-	if in.node != s.node {
-		return x.ownChecks[s]
+	s, known := c.serverOf(in)
+	switch {
+	case !known:
+		return nil
+	case in.node == s.node:
+		return c.siteChecks()[s]
 	}
-	return x.siteChecks[s]
+	return c.checksOf(s.node, func(own *instance) bool {
+		other, _ := c.serverOf(own)
+		return other == s
+	})
 }
 
 // withCounterparts adds the counterparts that fit to the explainers of a web check.
 func (c *config) withCounterparts(list []alert.Explainer, in *instance, fits func(*instance) bool) []alert.Explainer {
-	host := c.relations().servers[in].node
+	s, _ := c.serverOf(in)
 	for _, other := range c.counterparts(in) {
 		if fits(other) && len(list) < alert.MaxExplainers {
-			list = append(list, alert.Explainer{Subject: other.subject(""), Priority: other.policy.FailurePriority(), OnlyIfSent: other.node != host})
+			list = append(list, alert.Explainer{Subject: other.subject(""), Priority: other.policy.FailurePriority(), OnlyIfSent: other.node != s.node})
 		}
 	}
 	return list
@@ -146,7 +137,7 @@ func (c *config) failedCounterparts(in *instance) (list []alert.Subject) {
 // explainersOfHost returns the alerts that say that a node is down, for a problem of some priority that depends on it.
 func (c *config) explainersOfHost(node futago.FacilityID, own alert.Priority, now time.Time) (list []alert.Explainer) {
 	const most = 2
-	for _, check := range c.relations().hostChecks[node] {
+	for _, check := range c.checksOf(node, (*instance).checksHost) {
 		if len(list) < most && c.operates(check.policy.Calendar, now) {
 			list = append(list, check.asExplainer("", check.policy.FailurePriority(), own, now))
 		}
@@ -156,7 +147,7 @@ func (c *config) explainersOfHost(node futago.FacilityID, own alert.Priority, no
 
 // problemsOfHost returns the checks that now say that a node is down. The caller holds mu.
 func (c *config) problemsOfHost(node futago.FacilityID) (list []alert.Subject) {
-	for _, check := range c.relations().hostChecks[node] {
+	for _, check := range c.checksOf(node, (*instance).checksHost) {
 		if len(check.state.Open()) > 0 {
 			list = append(list, check.subject(""))
 		}

@@ -71,23 +71,9 @@ func needsDeviceData(c *monitoring.Check) bool {
 	return c.SNMP != nil && (c.SNMP.Named() || c.SNMP.Profiled())
 }
 
-// inheritedVias returns the nodes whose network checks have a relay.
-func (c *config) inheritedVias(old *config) map[futago.FacilityID]futago.FacilityID {
-	if c.nodes == old.nodes {
-		return old.vias
-	}
-	vias := map[futago.FacilityID]futago.FacilityID{}
-	for _, n := range c.nodes.Members(futago.ScopeAll) {
-		if via := monitoring.ViaOf(c.nodes, n); via != "" {
-			vias[n.ID] = via
-		}
-	}
-	return vias
-}
-
 // sameRelay reports whether an instance of an unchanged monitor and node is still relayed as it was.
-func (c *config) sameRelay(in *instance) bool {
-	if in.via != in.relay(c.vias[in.node]) {
+func (c *config) sameRelay(in *instance, n *futago.Node) bool {
+	if in.via != in.relay(monitoring.ViaOf(c.nodes, n)) {
 		return false
 	}
 	if in.via == "" && !in.policy.ChecksLocalhost() || !needsDeviceData(&in.policy.Check) {
@@ -112,7 +98,7 @@ func (c *config) newInstance(d *definition, p *monitoring.Policy, n *futago.Node
 	if in.err != nil {
 		in.assignment = nil // the leader reports it
 	}
-	in.via = in.relay(c.vias[n.ID])
+	in.via = in.relay(monitoring.ViaOf(c.nodes, n))
 	if (in.via != "" || p.ChecksLocalhost()) && in.err == nil {
 		in.assignment, in.err = c.relayed(in)
 	}
@@ -158,32 +144,37 @@ func (c *config) relayMembers(via futago.FacilityID) (members []futago.FacilityI
 	return members
 }
 
-// relayNodes returns the members of all relays that the instances use.
-func (c *config) relayNodes() (nodes []*futago.Node) {
-	seen := map[futago.FacilityID]bool{"": true}
-	for _, in := range c.instances {
-		if !seen[in.via] {
-			seen[in.via], nodes = true, append(nodes, c.nodes.Members(in.via)...)
+// planRelays takes the groups whose checks have not changed from old.
+func (c *config) planRelays(ch change, old *config) {
+	c.relays, c.relaying = map[futago.FacilityID]*relayGroup{}, map[futago.FacilityID][]futago.FacilityID{}
+	outdated := map[futago.FacilityID]bool{}
+	for _, in := range slices.Concat(ch.added, ch.replaced) {
+		outdated[in.via] = true
+	}
+	for _, via := range slices.Sorted(maps.Keys(c.viaCounts)) {
+		var g relayGroup
+		if outdated[via] || c.basis != old.basis {
+			g = c.groupOf(via)
+		} else if old.relays[via] != nil {
+			g = *old.relays[via]
+		}
+		if g.assignments == nil {
+			continue
+		}
+		g.members, c.relays[via] = c.relayMembers(via), &g
+		for _, id := range g.members {
+			c.relaying[id] = append(c.relaying[id], via)
 		}
 	}
-	return slices.DeleteFunc(nodes, func(n *futago.Node) bool { return n.Unmanaged })
 }
 
-func (c *config) planRelays() {
-	c.relays, c.relaying = map[futago.FacilityID]*relayGroup{}, map[futago.FacilityID][]futago.FacilityID{}
+// groupOf returns the checks of a via, without its members.
+func (c *config) groupOf(via futago.FacilityID) (g relayGroup) {
 	calendars := digest(c.stored)
 	for _, in := range c.instances {
 		a := in.assignment
-		if in.via == "" || a == nil {
+		if in.via != via || a == nil {
 			continue
-		}
-		g := c.relays[in.via]
-		if g == nil {
-			g = &relayGroup{members: c.relayMembers(in.via)}
-			c.relays[in.via] = g
-			for _, id := range g.members {
-				c.relaying[id] = append(c.relaying[id], in.via)
-			}
 		}
 		inputs := g.revision + in.String() + in.definition.revision + a.Revision + digest(a.Selection.Keys)
 		if a.Calendar != "" {
@@ -195,6 +186,7 @@ func (c *config) planRelays() {
 		const otherBytes = 1 << 10 // of an assignment without its check
 		g.assignments, g.revision, g.bytes = append(g.assignments, a), resource.Revision([]byte(inputs)), g.bytes+a.Target.CheckBytes+otherBytes
 	}
+	return g
 }
 
 // relayProblems lists the relays that the configuration leaves unusable.

@@ -20,7 +20,9 @@ func suspended(doc record.Doc) (*definition, error) {
 	if err := json.Unmarshal(doc.Value, &m); err != nil {
 		return nil, err
 	}
-	return &definition{Policy: &monitoring.Policy{Monitor: &m, Kind: m.Type()}, err: errSuspended}, nil
+	d := &definition{Policy: &monitoring.Policy{Monitor: &m, Kind: m.Type()}, err: errSuspended}
+	d.fault = faultOf(d)
+	return d, nil
 }
 
 // guardedCheck is check under safe mode, which records it and survives its panic.

@@ -2,13 +2,16 @@ package monitors
 
 import (
 	"cmp"
+	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/task"
 )
 
 // Several monitors notice that one service has failed. Each keeps its own result and alert, and names the service's
@@ -17,26 +20,24 @@ import (
 // confirmationMargin is the time that a confirmed result takes to reach the alert engine.
 const confirmationMargin = 2*sweepInterval + time.Second
 
-// primaries has the primary monitors of each node's services, and its monitors of all units.
-type primaries struct {
-	ofServices map[futago.FacilityID][]*instance
-	ofAllUnits map[futago.FacilityID][]*instance
+// watchDownMonitors views [config.downOf], which reads the templates on first use.
+func watchDownMonitors() *task.View[func() map[string]string] {
+	own := task.WatchAll(templates.Templates.Records())
+	return task.Watch(func(ctx context.Context, r *task.Replica, _ func() map[string]string) (func() map[string]string, error) {
+		list, err := own.Get(ctx, r)
+		return sync.OnceValue(func() map[string]string {
+			downOf := map[string]string{}
+			for _, t := range templates.All(list) {
+				downOf[t.Name] = t.Down
+			}
+			return downOf
+		}), err
+	}, own)
 }
 
-func (c *config) findPrimaries() primaries {
-	downOf := map[string]string{}
-	for _, t := range templates.All(c.templates) {
-		downOf[t.Name] = t.Down
-	}
-	found := primaries{map[futago.FacilityID][]*instance{}, map[futago.FacilityID][]*instance{}}
-	for _, in := range c.instances {
-		if in.isPrimary(downOf) {
-			found.ofServices[in.node] = append(found.ofServices[in.node], in)
-		} else if in.policy.SystemdUnits != nil {
-			found.ofAllUnits[in.node] = append(found.ofAllUnits[in.node], in)
-		}
-	}
-	return found
+// primaries returns the primary monitors of a node's services.
+func (c *config) primaries(node futago.FacilityID) []*instance {
+	return c.checksOf(node, func(in *instance) bool { return in.isPrimary(c.downOf()) })
 }
 
 // isPrimary reports whether an instance stands for a whole service: it is its template's down monitor, or a unit's own.
@@ -99,7 +100,7 @@ func (c *config) explainersOf(in *instance, at time.Time, r monitoring.Result) (
 		if item.SignIn == "" && item.Owners == nil {
 			continue
 		}
-		candidates := c.primaries().ofServices[in.node]
+		candidates := c.primaries(in.node)
 		if slices.ContainsFunc(candidates, func(primary *instance) bool { return primary.target == in.target }) {
 			return nil
 		}
@@ -132,12 +133,13 @@ func (c *config) explainersOfKill(node futago.FacilityID, incident monitoring.In
 		return nil
 	}
 	unit := monitoring.Item{Owners: incident.Owners}
-	for _, in := range c.primaries().ofServices[node] {
+	for _, in := range c.primaries(node) {
 		if in.namedUnit() != "" && unit.OwnedBy(in.namedUnit()) && c.operates(in.policy.Calendar, now) {
 			list = append(list, in.asExplainer("", in.policy.FailurePriority(), alert.Warning, now))
 		}
 	}
-	for _, in := range c.primaries().ofAllUnits[node] {
+	watchesAllUnits := func(in *instance) bool { return in.policy.SystemdUnits != nil && !in.isPrimary(c.downOf()) }
+	for _, in := range c.checksOf(node, watchesAllUnits) {
 		isSelected := len(in.policy.Select(monitoring.Result{{Key: incident.Unit}})) > 0
 		if isSelected && c.operates(in.policy.Calendar, now) {
 			e := in.asExplainer(incident.Unit, in.policy.FailurePriority(), alert.Warning, now)

@@ -3,6 +3,7 @@ package monitors
 import (
 	"cmp"
 	"context"
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -31,11 +32,7 @@ func (e *Engine) Status(ctx context.Context, q monitoring.Query) (monitoring.Pag
 	}
 	monitor, node, _ := strings.Cut(q.After, "/")
 	last, items := target{monitor, futago.FacilityID(node)}, 0
-	from, _ := slices.BinarySearchFunc(c.instances, last, (*instance).compare)
-	for _, in := range c.instances[from:] {
-		if _, within := slices.BinarySearch(nodes, in.node); in.target == last || q.On != "" && !within || q.Monitor != "" && in.monitor != q.Monitor {
-			continue
-		}
+	for in := range c.selected(q, last) {
 		if len(page.Statuses) >= q.Limit || items >= maxPageItems {
 			page.Next = last.String()
 			break
@@ -47,6 +44,36 @@ func (e *Engine) Status(ctx context.Context, q monitoring.Query) (monitoring.Pag
 		page.Statuses, last, items = append(page.Statuses, s), in.target, items+len(s.Items)
 	}
 	return page, nil
+}
+
+// maxGathered is up to how many nodes' instances are gathered and sorted, rather than picked from all.
+const maxGathered = 200
+
+// selected returns the instances of a query's monitor and nodes that follow a target, in order.
+func (c *config) selected(q monitoring.Query, after target) iter.Seq[*instance] {
+	list, nodes := c.instances, c.nodes.Nodes(futago.FacilityID(q.On))
+	if q.On != "" && len(nodes) <= maxGathered {
+		list = nil
+		for _, id := range nodes {
+			list = append(list, c.byNode[id]...)
+		}
+		slices.SortFunc(list, byTarget)
+	}
+	if first := (target{monitor: q.Monitor}); first.compare(after) > 0 {
+		after = first
+	}
+	from, _ := slices.BinarySearchFunc(list, after, (*instance).compare)
+	return func(yield func(*instance) bool) {
+		for _, in := range list[from:] {
+			if q.Monitor != "" && in.monitor != q.Monitor {
+				return
+			}
+			_, within := slices.BinarySearch(nodes, in.node)
+			if in.target != after && (within || q.On == "") && !yield(in) {
+				return
+			}
+		}
+	}
 }
 
 // absent reports whether a node lacks the subject of a check. Only a query for that monitor lists it.
@@ -104,13 +131,13 @@ func (e *Engine) status(in *instance) monitoring.Status {
 	return s
 }
 
-// Summary condenses the latest results of all monitors.
-func (e *Engine) Summary(ctx context.Context) (s monitoring.Summary, _ error) {
+// Summary condenses the latest results of a query's monitor and nodes, or of all.
+func (e *Engine) Summary(ctx context.Context, q monitoring.Query) (s monitoring.Summary, _ error) {
 	c, err := e.current(ctx)
 	if err != nil {
 		return s, err
 	}
-	for _, in := range c.instances {
+	for in := range c.selected(q, target{}) {
 		if in.monitor != monitoring.AgentConnection && !e.absent(in) {
 			status := e.status(in)
 			s.Add(&in.policy.Check, &status)

@@ -70,17 +70,17 @@ func (s Service) answerMonitors(ctx context.Context, params url.Values) (monitor
 
 var summaryQuery = serve.Query[monitoring.Summary]{Path: "/peer/v1/monitor-summary", What: "the results of monitors"}
 
-func (s Service) answerSummary(ctx context.Context, _ url.Values) (monitoring.Summary, error) {
+func (s Service) answerSummary(ctx context.Context, params url.Values) (monitoring.Summary, error) {
 	e, err := s.MonitorEngine()
 	if err != nil {
 		return monitoring.Summary{}, err
 	}
-	return e.Summary(ctx)
+	return e.Summary(ctx, monitoring.Query{Monitor: params.Get("monitor"), On: params.Get("on")})
 }
 
 func (s Service) MonitorStatus(ctx context.Context, q monitoring.Query) (monitoring.Page, error) {
 	if q.Summary {
-		summary, err := summaryQuery.Ask(ctx, s.Host, nil, s.answerSummary)
+		summary, err := summaryQuery.Ask(ctx, s.Host, url.Values{"monitor": {q.Monitor}, "on": {q.On}}, s.answerSummary)
 		return monitoring.Page{Summary: summary}, err
 	}
 	return monitorsQuery.Ask(ctx, s.Host, url.Values{"monitor": {q.Monitor}, "on": {q.On}, "after": {q.After}, "limit": {strconv.Itoa(q.Limit)}}, s.answerMonitors)

@@ -2,18 +2,14 @@
 package monitorservice
 
 import (
-	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/manager/serve"
 )
 
 // Service implements [service.Monitors].
-type Service struct {
-	*serve.Host
-	owners *catalog.Owners
-}
+type Service struct{ *serve.Host }
 
 // New returns the service of a manager.
-func New(h *serve.Host) Service { return Service{Host: h, owners: new(catalog.Owners)} }
+func New(h *serve.Host) Service { return Service{Host: h} }
 
 // Queries returns the handlers that answer the standby, by path.
 func (s Service) Queries() serve.Handlers {

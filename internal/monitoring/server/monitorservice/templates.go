@@ -3,6 +3,7 @@ package monitorservice
 import (
 	"context"
 
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/site/service"
 )
@@ -28,5 +29,5 @@ func (s Service) TemplateOwners(ctx context.Context) (templates.Survey, error) {
 	if err != nil {
 		return templates.Survey{}, err
 	}
-	return s.owners.Survey(ctx, replica)
+	return catalog.Survey(ctx, replica)
 }

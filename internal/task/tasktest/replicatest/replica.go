@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/clusterversion"
@@ -35,7 +36,7 @@ func Open(ctx context.Context, path string) (*task.Replica, error) {
 		return nil, errors.Join(err, db.Close())
 	}
 	r := &task.Replica{Store: db, Machine: m, Keys: Keys{}, Repository: func(context.Context) (*node.Index, error) { return m.Index(), nil }}
-	r.Metrics = timeseries.NewDB(db.Samples(), r.Records(), func(int) {})
+	r.Metrics = timeseries.NewDB(db.Samples(), catalog.Selecting(r), func(int) {})
 	r.Archive = r.NewAlertIndex()
 	return r, nil
 }
