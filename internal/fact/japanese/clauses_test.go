@@ -49,7 +49,7 @@ internal/cluster/server/clusteralerts/*.go
 internal/job/server/jobalerts/failures.go
 internal/recovery/server/backups/backups.go latest problem start finish
 internal/failover/server/balancer/status.go
-internal/manager/catalog/*.go measures Exceeded danglingLines Report String
+internal/manager/catalog/*.go measures Exceeded addTo Report String
 internal/manager/clock/*.go Doubt
 internal/failover/server/fencing/fencer.go
 internal/failover/server/fencing/attempt.go
