@@ -32,13 +32,13 @@ var (
 
 const (
 	// timedWrites follow each other at writePause, or when the manager is idle again.
-	timedWrites = 8
+	timedWrites = 16
 	writePause  = 150 * time.Millisecond
 	// slowestTask is the longest pause of a task that follows the configuration.
 	slowestTask = 1100 * time.Millisecond
-	// A read is repeated maxReads times, or for readTime.
-	maxReads = 40
-	readTime = 300 * time.Millisecond
+	// readTime is for how long a read is repeated, and writeTime ends a series of slow writes.
+	readTime  = 500 * time.Millisecond
+	writeTime = 4 * time.Second
 )
 
 // price is what one operation costs on one site.
@@ -176,10 +176,10 @@ func (s *grownSite) priceOf(o operation) (p price, _ error) {
 		}
 		p.cpu += ofCommand
 		repeats++
-		done = repeats == maxReads || time.Since(began) > readTime
+		done = time.Since(began) > readTime
 		if o.writes {
 			s.awaitIdle()
-			done = repeats == timedWrites || time.Since(began) > 10*readTime
+			done = repeats == timedWrites || time.Since(began) > writeTime
 		}
 	}
 	if o.writes {
@@ -230,7 +230,9 @@ func (s *grownSite) profile(o operation) error {
 
 // printPrices begins with the operation whose cost grows most.
 func printPrices(b *testing.B, sites []*grownSite, prices map[string][]price) {
-	growth := func(name string, site int) float64 { return prices[name][site].cpu.Seconds() / prices[name][0].cpu.Seconds() }
+	growth := func(name string, site int) float64 {
+		return prices[name][site].cpu.Seconds() / prices[name][0].cpu.Seconds()
+	}
 	var names []string
 	for name := range prices {
 		names = append(names, name)

@@ -21,8 +21,8 @@ const (
 	nodesOfScope  = 20
 	eventsOfNode  = 50
 	nodesPerThing = 4 // for one monitor, job unit, trigger, open alert and web site
-	// maxOwnValues leaves space below the limit of nodes with values of their own in one monitor.
-	maxOwnValues = 900
+	// maxWebSites leaves space below the limit of nodes with values of their own in one monitor.
+	maxWebSites = 900
 )
 
 // grownSite is a single manager whose objects of every kind are in proportion to its nodes.
@@ -46,7 +46,7 @@ func newGrownSite(b *testing.B, nodes int, target *httptest.Server) *grownSite {
 		write(b, s.peer, filepath.Join("site", name), text.String())
 	}
 	s.peer.Run("./futago apply site --dir a")
-	for n := 0; n < nodes/nodesPerThing; n += 5 {
+	for n := 0; n < min(nodes/nodesPerThing, maxWebSites); n += 5 {
 		s.require(http.MethodPost, "/api/v1/template-uses", fmt.Sprintf(`{"template":"web-site","names":["w%d"],"action":"pause"}`, n+4))
 	}
 	s.raiseAlerts()
@@ -84,11 +84,9 @@ func siteFiles(nodes int, target *httptest.Server) map[string]*strings.Builder {
 		add("repository.yaml", "- {id: n%d, platform: linux, addresses: [127.1.%d.%d]}", n, n/250, 1+n%250)
 	}
 	for n := range nodes / nodesPerThing {
-		own := ""
-		if n < maxOwnValues {
-			own = fmt.Sprintf(", contains: /w%d", n)
+		if n < maxWebSites {
+			add("repository.yaml", "- {id: w%d, templates: {web-site: {url: %s/w%[1]d, every: 1h, contains: /w%[1]d}}}", n, target.URL)
 		}
-		add("repository.yaml", "- {id: w%d, templates: {web-site: {url: %s/w%[1]d, every: 1h%[3]s}}}", n, target.URL, own)
 		add("monitors.yaml", "- {name: m%d, on: n%d, %s}", n, n*nodesPerThing, check)
 		add("jobs.yaml", "- {id: j%d, jobs: [{id: a, on: n%d, run: {command: 'true'}}]}", n, n*nodesPerThing)
 		add("triggers.yaml", "- {name: t%d, start: {unit: j%[1]d}, schedule: {cron: 0 3 1 7 *}}", n)
