@@ -77,8 +77,9 @@ func bourneShell(o *futago.RunOrder) (shell string, ok bool) {
 }
 
 const (
-	// defaultShell is bash if the host has it, because dash may lack pipefail. The job's PATH need not lead to it.
-	defaultShell = `"$(` + findBash + ` || echo /bin/sh)"`
+	// bashOrElse chooses bash if the host has it, because dash may lack pipefail. The job's PATH need not lead to it.
+	// Only another shell is asked for that option, since each start of bash costs as much as a short job.
+	bashOrElse   = `set -- "$(` + findBash + `)" -o pipefail; if [ -z "$1" ]; then `
 	findBash     = `PATH=$PATH:/bin:/usr/bin:/usr/local/bin; command -v bash`
 	withPipefail = `if "$1" -o pipefail -c : 2>/dev/null; then set -- "$1" -o pipefail; `
 	// orBashAsSh stands in for an sh that lacks pipefail. With xpg_echo, echo reads backslashes as that of dash does.
@@ -87,16 +88,16 @@ const (
 
 // strictCommand returns a line for sh that runs the order's command, or that is followed by its script's path.
 func strictCommand(shell string, o *futago.RunOrder) string {
-	chosen := defaultShell
-	if shell != "" {
-		chosen = unixscript.Quote(shell)
-	}
 	text := strings.TrimSpace(cmp.Or(o.Script, o.Command))
-	line := "set -- " + chosen + "; " + withPipefail
+	line := "set -- " + unixscript.Quote(cmp.Or(shell, "/bin/sh")) + "; " + withPipefail
 	if path.Base(shell) == "sh" && strings.Contains(text, "|") {
 		line += orBashAsSh
 	}
-	line += `fi; exec "$@"`
+	line += "fi; "
+	if shell == "" {
+		line = bashOrElse + line + "fi; "
+	}
+	line += `exec "$@"`
 	if strings.Contains(text, "\n") {
 		line += " -e"
 	}
