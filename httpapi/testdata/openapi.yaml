@@ -6124,7 +6124,7 @@ components:
             - array
             - "null"
         time_zone:
-          description: "An IANA name such as Asia/Tokyo. Default: UTC."
+          description: "The IANA zone of senders' times that have none, such as Asia/Tokyo. Default: UTC."
           type: string
       required:
         - revision
@@ -6916,7 +6916,7 @@ components:
           type: string
           x-futago-format: duration
         time_zone:
-          description: "An IANA name such as Asia/Tokyo. Default: UTC."
+          description: "An IANA name such as Asia/Tokyo. Default: the site's."
           type: string
         timeout:
           description: Stop a run that has lasted this long on its node, as a failure.
@@ -12301,7 +12301,7 @@ components:
           description: The time of day from which every is counted. Default 00:00.
           type: string
         time_zone:
-          description: "An IANA name. Default: the calendar's, or UTC."
+          description: "An IANA name. Default: the calendar's, or else the site's."
           type: string
       type: object
     Scope:
