@@ -136,7 +136,8 @@ func (x *Index) Clear(k Kind) {
 	maps.DeleteFunc(x.unreadable, func(object Target, _ []byte) bool { return isOfKind(object) })
 	for _, lists := range []map[Target][]Target{x.referrers, x.providers} {
 		for t := range lists {
-			if lists[t] = slices.DeleteFunc(lists[t], isOfKind); len(lists[t]) == 0 {
+			lists[t] = slices.DeleteFunc(lists[t], isOfKind)
+			if len(lists[t]) == 0 {
 				delete(lists, t)
 			}
 		}

@@ -105,7 +105,8 @@ func outlineOf(doc []byte) (*outline, error) {
 	outlines.Lock()
 	defer outlines.Unlock()
 	size := entryKeys + len(o.keys) + 2*len(o.spans) + len(o.head.Detail)/8
-	if outlines.keys += size; outlines.keys > maxOutlined {
+	outlines.keys += size
+	if outlines.keys > maxOutlined {
 		clear(outlines.byContent)
 		outlines.keys = size
 	}

@@ -132,7 +132,8 @@ func (c *config) countRelayed(list []*instance, step int) {
 		if in.via == "" {
 			continue
 		}
-		if c.viaCounts[in.via] += step; c.viaCounts[in.via] == 0 {
+		c.viaCounts[in.via] += step
+		if c.viaCounts[in.via] == 0 {
 			delete(c.viaCounts, in.via)
 		}
 	}
@@ -233,7 +234,8 @@ func (c *config) apply(ch change, next map[futago.FacilityID][]*instance, old *c
 	}
 	c.byNode = maps.Clone(c.byNode)
 	for id, list := range next {
-		if c.byNode[id] = list; len(list) == 0 {
+		c.byNode[id] = list
+		if len(list) == 0 {
 			delete(c.byNode, id)
 		}
 	}

@@ -36,7 +36,8 @@ func (c *config) planAgents(nodes []futago.FacilityID, old *config) {
 	}
 	calendars := sync.OnceValue(func() string { return digest(c.stored) })
 	for _, id := range nodes {
-		if c.plans[id] = planOf(c.byNode[id], calendars); c.plans[id].assignments == nil {
+		c.plans[id] = planOf(c.byNode[id], calendars)
+		if c.plans[id].assignments == nil {
 			delete(c.plans, id)
 		}
 	}
