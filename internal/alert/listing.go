@@ -114,6 +114,10 @@ func (l *listing) findResolved(ctx context.Context) error {
 func (l *listing) archivedFilter() func(archived) bool {
 	q := &l.query
 	from, activeFrom, to := q.From.Unix(), q.ActiveFrom.Unix(), q.To.Unix()
+	var only futago.Node // if the filter has one node, the scopes of all others need no lookup
+	if len(l.filter.On) == 1 {
+		only, _ = l.policy.Nodes.Node(l.filter.On[0])
+	}
 	var head Alert
 	return func(e archived) bool {
 		inactive := !q.ActiveFrom.IsZero() && e.lastLine < activeFrom
@@ -121,6 +125,9 @@ func (l *listing) archivedFilter() func(archived) bool {
 			return false
 		}
 		t := e.traits.Value()
+		if only.ID != "" && t.node != string(only.ID) && !mayBeOfPair(t.name) {
+			return false
+		}
 		head.Name, head.Node, head.Priority = t.name, t.node, t.problem
 		if !t.priority.Closes() {
 			head.Priority = t.priority
