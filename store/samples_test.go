@@ -75,7 +75,9 @@ func TestSeriesByNodeUseIndexes(t *testing.T) {
 
 func TestVerdictsOfAMonitorUseTheirIndex(t *testing.T) {
 	s := open(t, t.TempDir())
-	amend(t, s, func(tx *Tx) error { return tx.PutState(clusterversion.StateName, clusterversion.Encode(clusterversion.V9)) })
+	amend(t, s, func(tx *Tx) error {
+		return tx.PutState(clusterversion.StateName, clusterversion.Encode(clusterversion.V9))
+	})
 	stored := []samples.Series{
 		{ID: 1, Name: verdictName, Node: "web", Monitor: "a", Type: "monitor"},
 		{ID: 2, Name: verdictName, Node: "web", Monitor: "b", Type: "monitor"},

@@ -11,7 +11,7 @@ import (
 )
 
 func TestJournalIsReadInPart(t *testing.T) {
-	minutes := func(n time.Duration) futago.Duration { return futago.Duration(n * time.Minute) }
+	minutes := func(n int) futago.Duration { return futago.Duration(time.Duration(n) * time.Minute) }
 	shared := pace{minutes(1), minutes(2), map[futago.FacilityID]futago.Duration{"a.example": minutes(3), "a": minutes(4)}, []futago.FacilityID{"a", "b"}}
 	whole := replaced{
 		At: time.Unix(1000, 0).UTC(), Silences: map[string]*alert.Silence{"new": nil, "old": {Name: "old"}}, Nodes: []futago.FacilityID{"gone"},
