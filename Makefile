@@ -163,6 +163,10 @@ bench-objects: optimised ## bench: what work on one object costs as a site grows
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench OneObject -benchtime 1x -timeout 0 \
 		-site-nodes '$(NODES)' -rows '$(ROWS)' -profiles '$(abspath $(PROFILES))'
 
+.PHONY: bench-jobs
+bench-jobs: optimised $(BIN)/futago-linux-amd64 ## bench: CPU time of each job in a chain, beside make
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -run '^$$' -bench JobChain -benchtime 1x -agent $(CURDIR)/$(BIN)/futago-linux-amd64
+
 .PHONY: cross test-sim
 cross: ## check: go vet for the Windows agent, and a type check for arm64
 	$(COMPILE) integration/cross.sh
