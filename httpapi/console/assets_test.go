@@ -50,3 +50,31 @@ func TestSharedScriptsAreTranslated(t *testing.T) {
 		}
 	}
 }
+
+// Scripts that listen on the whole page choose their buttons by selector. Two with the same one would both act.
+func TestOneScriptHandlesEachButton(t *testing.T) {
+	var (
+		handled  = regexp.MustCompile(`(?:(?:target|submitter)\??\.(?:closest|matches)(?:\?\.)?|takesOver)\("([^"]+)"(\)\??\.dataset)?`)
+		name     = regexp.MustCompile(`\[data-[\w-]+|#[\w-]+`)
+		handlers = map[string]string{}
+	)
+	files, _ := staticFiles.ReadDir("static")
+	for _, file := range files {
+		script := file.Name()
+		for _, m := range handled.FindAllStringSubmatch(string(concatenate(staticFiles, "static", script)), -1) {
+			names := name.FindAllString(m[1], -1)
+			if readsData := m[2] != ""; readsData && names == nil {
+				t.Errorf("%s acts on the data of any %q; name the attributes in the selector", script, m[1])
+			}
+			for _, n := range names {
+				if other := handlers[n]; other != "" && other != script {
+					t.Errorf("both %s and %s handle %s", other, script, n)
+				}
+				handlers[n] = script
+			}
+		}
+	}
+	if handlers["[data-pause"] == "" || handlers["#start"] == "" {
+		t.Errorf("known handlers were not found in %v", handlers)
+	}
+}

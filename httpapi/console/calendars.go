@@ -27,6 +27,8 @@ type calendarBody struct {
 	// Weeks begin on Monday. Days of other months are nil.
 	Weeks          [][7]*dayCell
 	Earlier, Later string
+	// HolidaysOf are the calendars whose holidays are the days on which it operates.
+	HolidaysOf []string
 }
 
 // dayCell is a day in the month.
@@ -66,6 +68,11 @@ func (c *console) calendarPage(w http.ResponseWriter, r *http.Request, who Calle
 		return futago.Errorf(futago.CodeNotFound, "there is no calendar %q", name).WithAction("go back to the list")
 	}
 	b := calendarBody{CalendarState: list[i]}
+	for i := range list {
+		if slices.Contains(list[i].Holidays, name) {
+			b.HolidaysOf = append(b.HolidaysOf, list[i].Name)
+		}
+	}
 	now := c.o.Now()
 	if its, err := zone.Load(b.TimeZone); err == nil {
 		now = now.In(its)

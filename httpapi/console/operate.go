@@ -54,7 +54,7 @@ func (r *jobRow) choice(v futago.JobVerb) choice {
 	switch v {
 	case futago.JobVerbStart:
 		if r.State == futago.JobEnded || r.Lost != nil {
-			c.Name, c.Repeats = "Run again", r.finished()
+			c.Name, c.Repeats = "Run again", r.repeats
 		}
 		c.Does, c.Grave, c.Failed = r.starts(), r.State == futago.JobEnded || r.Lost != nil, r.failedNodes()
 	case futago.JobVerbHold:
@@ -99,16 +99,21 @@ func (r *jobRow) choice(v futago.JobVerb) choice {
 	return c
 }
 
-// finished returns the jobs in it that have succeeded, or itself if it is no net.
-func (r *jobRow) finished() (ids []futago.JobID) {
-	didItsWork := r.Reason == futago.JobRan && r.Status != futago.JobAbnormal
-	if r.Jobs == nil && r.State == futago.JobEnded && didItsWork {
-		return []futago.JobID{r.Job}
+// findRepeats asks the engine which finished jobs a start of one of a session's jobs would run again.
+func (c *console) findRepeats(ctx context.Context, session string, all []*jobRow, job *jobRow) error {
+	if job.State != futago.JobEnded {
+		return nil
 	}
-	for _, inner := range r.Jobs {
-		ids = append(ids, inner.finished()...)
+	unit, err := c.o.Services.Jobs.SessionUnit(ctx, session)
+	if err != nil {
+		return err
 	}
-	return ids
+	states := make([]futago.SessionJob, len(all))
+	for i, j := range all {
+		states[i] = j.SessionJob
+	}
+	job.repeats = engine.Repeats(&unit, all[0].Job, states, job.Job)
+	return nil
 }
 
 // failedNodes returns the nodes where an ended job did not succeed, or nil if those are all.

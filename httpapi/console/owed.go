@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 )
 
@@ -26,7 +27,11 @@ type owedBody struct {
 	More  bool
 }
 
-type owedRow struct{ *work.UnfinishedWork }
+type owedRow struct {
+	*work.UnfinishedWork
+	// Added are the jobs that its unit has gained since it ran, and removed those that the unit has lost.
+	Added, removed []futago.JobID
+}
 
 // Changed reports whether its file has changed in place, which a retry must be told to use.
 func (w owedRow) Changed() bool { return fact.Is(w.Obstacle, workfact.Changed) }
@@ -48,7 +53,74 @@ func (w owedRow) HasUnknown() bool {
 // Beginnings are the jobs from which it can run again.
 func (w owedRow) Beginnings() []futago.JobID {
 	finished := w.Finished() // with those that have warned
-	return append(finished, slices.DeleteFunc(w.Troubles(), func(id futago.JobID) bool { return slices.Contains(finished, id) })...)
+	failed := slices.DeleteFunc(w.Troubles(), func(id futago.JobID) bool { return slices.Contains(finished, id) })
+	return slices.Concat(w.remaining(finished), w.remaining(failed), w.Added)
+}
+
+// Acceptable are the jobs that can be counted as done.
+func (w owedRow) Acceptable() []futago.JobID { return append(w.remaining(w.Troubles()), w.Added...) }
+
+// IsAdded reports whether a job is new to the work.
+func (w owedRow) IsAdded(id futago.JobID) bool { return slices.Contains(w.Added, id) }
+
+// remaining filters a list for the jobs that the unit still has.
+func (w owedRow) remaining(ids []futago.JobID) []futago.JobID {
+	return slices.DeleteFunc(ids, func(id futago.JobID) bool { return slices.Contains(w.removed, id) })
+}
+
+// owedRows returns the rows of some work, whose repairs use the units as they are now.
+func (c *console) owedRows(ctx context.Context, list []work.UnfinishedWork) ([]owedRow, error) {
+	var rows []owedRow
+	units := map[futago.JobID]*futago.Job{}
+	for i := range list {
+		w := owedRow{UnfinishedWork: &list[i]}
+		if _, read := units[w.Unit]; !read {
+			unit, err := c.o.Services.Jobs.JobUnit(ctx, w.Unit)
+			switch code := futago.CodeOf(err); {
+			case err == nil:
+				units[w.Unit] = &unit.Job
+			case code == futago.CodeNotFound, code == futago.CodeForbidden:
+				units[w.Unit] = nil
+			default:
+				return nil, err
+			}
+		}
+		// An open session keeps the definition that it began with.
+		if unit := units[w.Unit]; unit != nil && w.Session != "" && w.State != "running" {
+			if err := c.compareJobs(ctx, &w, unit); err != nil {
+				return nil, err
+			}
+		}
+		rows = append(rows, w)
+	}
+	return rows, nil
+}
+
+// compareJobs notes how the jobs of a unit differ from those that its work has a record of.
+func (c *console) compareJobs(ctx context.Context, w *owedRow, unit *futago.Job) error {
+	leaves, recorded := work.Leaves(unit), map[futago.JobID]bool{}
+	current := map[futago.JobID]bool{}
+	for _, id := range leaves {
+		current[id] = true
+	}
+	for i := range w.Jobs {
+		id := w.Jobs[i].Job
+		recorded[id] = true
+		if !current[id] && batch.Find(unit, id) == nil {
+			w.removed = append(w.removed, id)
+		}
+	}
+	w.Added = slices.DeleteFunc(leaves, func(id futago.JobID) bool { return recorded[id] })
+	if len(w.Added) == 0 {
+		return nil
+	}
+	former, err := c.o.Services.Jobs.SessionUnit(ctx, w.Session)
+	if code := futago.CodeOf(err); code == futago.CodeNotFound || code == futago.CodeForbidden {
+		return nil
+	}
+	// The work of a part has no record of the rest of its unit.
+	w.Added = slices.DeleteFunc(w.Added, func(id futago.JobID) bool { return batch.Find(&former.Job, id) != nil })
+	return err
 }
 
 // remainder is one statement about the jobs that are left. With a Label, that and Jobs replace its fact.
@@ -92,7 +164,7 @@ func owedUnits(list []work.UnfinishedWork) (units []owedUnit) {
 	for _, id := range slices.Sorted(maps.Keys(byUnit)) {
 		own := byUnit[id]
 		u := owedUnit{ID: id, Owed: work.ToRetry(own)}
-		u.HasUnknown = slices.ContainsFunc(u.Owed, func(w work.UnfinishedWork) bool { return owedRow{&w}.HasUnknown() })
+		u.HasUnknown = slices.ContainsFunc(u.Owed, func(w work.UnfinishedWork) bool { return owedRow{UnfinishedWork: &w}.HasUnknown() })
 		for _, w := range work.Repairable(own) {
 			open := slices.ContainsFunc(w.Jobs, func(j work.JobRecord) bool { return j.Pending })
 			if w.ID != "" && !open {
@@ -114,8 +186,8 @@ func (c *console) owedPage(w http.ResponseWriter, r *http.Request, who Caller) (
 		return err
 	}
 	b := owedBody{Units: owedUnits(list), More: len(list) > shownWork}
-	for i := range min(len(list), shownWork) {
-		b.List = append(b.List, owedRow{&list[i]})
+	if b.List, err = c.owedRows(r.Context(), list[:min(len(list), shownWork)]); err != nil {
+		return err
 	}
 	return c.show(w, r, "owed", page{Title: "Unfinished work", Nav: "/work", Caller: who, Body: b})
 }
@@ -170,7 +242,10 @@ func (c *console) workOfAlert(ctx context.Context, a *alert.Alert) (rows []owedR
 		list, err = reader.UnfinishedWork(ctx, futago.JobID(a.Unit))
 		list = slices.DeleteFunc(list, func(w work.UnfinishedWork) bool { return w.Session != a.Session })
 	}
-	return briefWork(list), err
+	if err != nil {
+		return nil, err
+	}
+	return c.owedRows(ctx, list[:min(len(list), shownBriefWork)])
 }
 
 // sessionWork is what has become of the work of a session.
@@ -195,10 +270,11 @@ func (c *console) workOfSession(ctx context.Context, s *futago.SessionDetail, jo
 	if len(heads.Sessions) > 0 && heads.Sessions[0].ID == s.ID {
 		w.RepairedBy = heads.Sessions[0].MadeUpBy
 	}
+	var own []work.UnfinishedWork
 	for i := range list {
 		switch {
 		case list[i].Session == s.ID:
-			w.Owed = append(w.Owed, owedRow{&list[i]})
+			own = append(own, list[i])
 		case ended && s.Work != "" && list[i].ID == s.Work:
 			w.ContinuedBy = list[i].Session
 		}
@@ -206,21 +282,17 @@ func (c *console) workOfSession(ctx context.Context, s *futago.SessionDetail, jo
 	for _, j := range jobs {
 		j.overtaken = w.RepairedBy != "" || w.ContinuedBy != ""
 	}
-	return w, nil
+	w.Owed, err = c.owedRows(ctx, own)
+	return w, err
 }
 
 // workOfUnit returns the oldest of a unit's unfinished work.
 func (c *console) workOfUnit(ctx context.Context, unit futago.JobID) ([]owedRow, error) {
 	list, err := c.o.Services.Jobs.UnfinishedWork(ctx, unit)
-	return briefWork(list), err
-}
-
-// briefWork returns the rows of a page that is about something else.
-func briefWork(list []work.UnfinishedWork) (rows []owedRow) {
-	for i := range min(len(list), shownBriefWork) {
-		rows = append(rows, owedRow{&list[i]})
+	if err != nil {
+		return nil, err
 	}
-	return rows
+	return c.owedRows(ctx, list[:min(len(list), shownBriefWork)])
 }
 
 // confirmHeader marks a refusal that the form may repeat with the field "confirmed", once the reader has agreed.

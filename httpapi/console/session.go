@@ -31,6 +31,8 @@ type jobRow struct {
 
 	// overtaken says that a later session has taken its work over, so that nothing is left to do here.
 	overtaken bool
+	// repeats are the finished jobs that starting it would run again. Only the job whose actions a page shows has them.
+	repeats []futago.JobID
 }
 
 // maxDepth is how deep jobs are indented.
@@ -200,6 +202,9 @@ func (c *console) sessionPage(w http.ResponseWriter, r *http.Request, who Caller
 		return err
 	}
 	b.Chosen = jobBody{SessionStart: s.SessionStart, Job: chosenJob(all, b.Failures, futago.JobID(r.URL.Query().Get("job")))}
+	if err := c.findRepeats(r.Context(), s.ID, all, b.Chosen.Job); err != nil {
+		return err
+	}
 	if err := c.readRuns(r, &b.Chosen, shownOutputs); err != nil {
 		return err
 	}
@@ -268,6 +273,9 @@ func (c *console) jobPage(w http.ResponseWriter, r *http.Request, who Caller) er
 	slices.Reverse(b.Path)
 	b.Wait = c.agentWait(r.Context(), b.Job)
 	if b.Work, err = c.workOfSession(r.Context(), &s, all); err != nil {
+		return err
+	}
+	if err := c.findRepeats(r.Context(), s.ID, all, b.Job); err != nil {
 		return err
 	}
 	if err := c.readRuns(r, &b, shownRuns); err != nil {

@@ -1535,7 +1535,7 @@ components:
           description: It selects every alert. Required without a selector, unless it is temporary.
           type: boolean
         author:
-          description: "Who asked for it. Default: the user who created it."
+          description: "Who asked for it. Default: the user who created it or last changed its comment."
           type: string
         calendar:
           description: Applies only while this calendar operates.

@@ -144,7 +144,7 @@ var Routes = resource.Declare(resource.Declaration[Route]{
 type Silence struct {
 	Name    string `json:"name"`
 	Comment string `json:"comment,omitempty"`
-	Author  string `json:"author,omitzero" doc:"Who asked for it. Default: the user who created it."`
+	Author  string `json:"author,omitzero" doc:"Who asked for it. Default: the user who created it or last changed its comment."`
 	Selector
 	All     bool      `json:"all,omitzero" since:"9" doc:"It selects every alert. Required without a selector, unless it is temporary."`
 	Subject *Subject  `json:"subject,omitempty" doc:"Only exactly this subject."`
@@ -173,6 +173,14 @@ func (s *Silence) faults() []string {
 	return []string{fact.Text(inputfact.SelectsEverything.New())}
 }
 
+// complete gives a silence its author, unless the request names one. A new comment is that of its writer.
+func (s *Silence) complete(old *Silence, by string) {
+	if s.Comment != old.Comment && s.Comment != "" {
+		s.Author = cmp.Or(s.Author, by)
+	}
+	s.Author = cmp.Or(s.Author, old.Author, by)
+}
+
 // Silences declares silences and maintenance windows.
 var Silences = resource.Declare(resource.Declaration[Silence]{
 	Name: "silence", Plural: "silences", Class: "silence", Write: futago.RoleOperator, Limit: 2000,
@@ -192,7 +200,7 @@ var Silences = resource.Declare(resource.Declaration[Silence]{
 		return s.validate()
 	},
 	Faults:     (*Silence).faults,
-	Complete:   func(next, old *Silence, by string) { next.Author = cmp.Or(next.Author, old.Author, by) },
+	Complete:   (*Silence).complete,
 	Estimate:   func(s *Silence) resource.Cost { return resource.Cost{AlertSteps: s.comparisons()} },
 	Ended:      func(s *Silence, now time.Time) bool { return !s.Until.IsZero() && !now.Before(s.Until) },
 	References: func(s *Silence) []resource.Ref { return s.references(resource.Remove) },

@@ -154,7 +154,9 @@ func TestConsoleNamesAuthors(t *testing.T) {
 	c.See(".ack-end time", "")
 	operate(`"action":"comment","comment":"not me"`)
 	c.admin.do(200, "PUT", "silences/rack", `{"name":"rack","on":["sw1"],"until":"2099-01-01T00:00:00Z"}`)
+	c.admin.do(200, "PATCH", "nodes/sw1", `{"name":"The core switch in the third rack of the server room on the second floor"}`)
 	c.inspectAll("authors", "/alerts?show=all")
+	c.Until(fmt.Sprintf(`((mark) => mark.getBoundingClientRect().right <= mark.closest("td").getBoundingClientRect().right)(document.querySelector(%q))`, row+" .node [data-is]"))
 	c.See(row+" .handling", "admin: not me")
 	c.See(row+" .node [data-is=silenced]", "")
 	c.inspectAll("authors-alert", page)
@@ -164,4 +166,60 @@ func TestConsoleNamesAuthors(t *testing.T) {
 	c.See("#alert [data-closed]", "")
 	c.Click("#alert-form [value=comment]", "")
 	c.See("#comment", "mai: it was the cable")
+}
+
+// TestConsoleActsOnWhatItNames presses the buttons whose object or meaning depends on the rest of the site.
+func TestConsoleActsOnWhatItNames(t *testing.T) {
+	c := newSmallSite(t)
+	c.pauseANamesake()
+	c.addHolidays()
+	c.rewordASilence()
+}
+
+// pauseANamesake pauses a trigger that has the name of a monitor.
+func (c *consoleSite) pauseANamesake() {
+	c.setChain("chain", c.t.TempDir()+"/ran", "true")
+	c.admin.do(204, "PUT", "triggers/port", `{"name":"port","start":{"unit":"chain"},"schedule":{"cron":"0 0 1 1 *"}}`)
+	c.Open(c.base + "/jobs/chain")
+	c.Click("[data-pause]", "Pause")
+	c.See("#toasts", "Paused port.")
+	c.admin.stores("triggers/port", `"disabled":true`)
+	if monitor, _ := c.admin.do(200, "GET", "monitors/port", ""); strings.Contains(monitor, `"disabled":true`) {
+		c.t.Errorf("the monitor was paused too: %s", monitor)
+	}
+}
+
+func (c *consoleSite) addHolidays() {
+	c.admin.do(200, "PUT", "calendars/jp", `{"name":"jp","until":"2099-12-31","rules":[{"days":["2099-01-01"],"note":"New Year"}]}`)
+	c.admin.do(200, "PUT", "calendars/off", `{"name":"off","holidays":["jp"],"rules":[{"days":["2099-01-06"],"closed":true,"note":"Move"},{"days":["business day"]}]}`)
+	takeOff := func(calendar, date, button, where, result string) {
+		c.Open(c.base + "/calendars/" + calendar)
+		c.Fill("#close-date [name=date]", date)
+		c.Click("#close-date button", button)
+		c.See(where, result)
+	}
+	takeOff("jp", "2099-01-05", "Add this holiday", "#toasts", "Added the holiday 2099-01-05.")
+	c.Inspect("holiday-list")
+	takeOff("jp", "2099-01-01", "Add this holiday", "#toasts", "Nothing changed.")
+	takeOff("jp", "2100-01-04", "Add this holiday", "#close-date .note", "outside the period")
+	takeOff("off", "2099-01-06", "Close this date", "#toasts", "Nothing changed.")
+	c.admin.stores("calendars/off/days?month=2099-01",
+		`{"date":"2099-01-01","business":false,"notes":["New Year"]}`,
+		`{"date":"2099-01-05","business":false,"notes":["jp"]}`,
+		`{"date":"2099-01-06","business":true,"notes":["Move"]}`)
+}
+
+func (c *consoleSite) rewordASilence() {
+	c.admin.do(200, "PUT", "silences/rack", `{"name":"rack","on":["sw1"],"comment":"rack move","until":"2099-01-01T00:00:00Z"}`)
+	for _, edit := range []struct{ field, text, author string }{
+		{"until", "2098-06-01 00:00", "token admin"},
+		{"comment", "new switch", "mai"},
+	} {
+		c.Open(c.base + "/silences?edit=rack")
+		c.Until(`!document.querySelector("#silence-form").inert`)
+		c.Fill("#silence-form [name="+edit.field+"]", edit.text)
+		c.Eval(`document.querySelector("#silence-form").requestSubmit()`)
+		c.See("#toasts .good", "")
+		c.admin.stores("silences/rack", fmt.Sprintf(`"author":%q`, edit.author))
+	}
 }

@@ -25,6 +25,10 @@ func TestConsoleExceptions(t *testing.T) {
 	}
 	c.Open(c.base + "/nodes/" + node)
 	c.Menu(data, "button", "Threshold")
+	c.Click("#threshold[open] [name=save]", "")
+	c.See("#toasts", "Nothing changed.")
+	c.admin.shows("monitors/disk", nil, []string{"overrides"})
+	c.Menu(data, "button", "Threshold")
 	setThreshold("/data", "97", "99")
 	c.admin.await("monitors/disk", `"overrides":[{"on":"tok-web01","key":"/data","thresholds":{"used_percent":{"warning":97,"critical":99,"recover":95}}}]`)
 	c.Menu(data, "button", "Ignore")
@@ -84,7 +88,8 @@ func (c *consoleSite) checkWeeklyMaintenance() {
 	c.See("#silences", "Sat 23:00–01:30")
 	c.admin.await("calendars", `"time_zone":"Asia/Tokyo","rules":[{"days":["sat"],"hours":["23:00-25:30"]}]`)
 	c.admin.await("silences", `"on":["tok-web01"],"calendar":"weekly-`)
-	c.Click("#silences [data-end-silence]", "Remove")
+	c.Click("#silences [data-end]", "Remove")
+	c.Click("#confirm button", "Yes")
 	c.See("#toasts", "Ended the silence")
 	c.admin.await("calendars", "[]")
 }

@@ -140,7 +140,7 @@ func (c *consoleSite) scheduleNet() {
 	c.Click("#replan button", "Apply")
 	c.See(".starts tr:has(.is.poor)", first.Add(time.Hour).Format(minute))
 	c.admin.await("triggers", first.Add(time.Hour).Format(`"next":"2006-01-02T15:04:00Z07:00"`))
-	c.Click("[data-pause=poll]", "")
+	c.Click(`[data-pause="triggers/poll"]`, "")
 	c.seeExactly(".schedule td.n", "31", "0")
 	c.admin.await("triggers/poll", `"disabled":true`)
 }

@@ -86,3 +86,50 @@ func (c *consoleSite) seeTimeout() {
 	c.Open(c.base + "/" + c.admin.start("slow") + "/jobs/j")
 	c.See(".run", "It was stopped because it had reached its timeout.")
 }
+
+// TestConsoleRepairsListTheirJobs compares the jobs that a dialog names with those that then run.
+func TestConsoleRepairsListTheirJobs(t *testing.T) {
+	c := newSmallSite(t)
+	c.runSuccessorsAgain()
+	c.finishRenamedWork()
+}
+
+func (c *consoleSite) runSuccessorsAgain() {
+	file := c.t.TempDir() + "/ran"
+	c.setChain("again", file, "true")
+	session := c.base + "/" + c.admin.start("again")
+	c.Open(session + "?job=last")
+	c.See(".progress", "3 of 3 jobs succeeded")
+	c.Open(session + "/jobs/one")
+	c.Until(`document.querySelector(".repeats")?.textContent.endsWith(": one, two, last")`)
+	c.Open(session + "?job=two")
+	c.Click("#chosen summary", "Steer this job")
+	c.Click("#chosen summary", "Run again")
+	c.See("#chosen .repeats", "Finished jobs that run again: two, last")
+	c.Click("#chosen [value=start]", "")
+	c.See("#chosen", "Earlier attempts")
+	c.See(".progress", "3 of 3 jobs succeeded")
+	c.wantFile(file, "one\ntwo\nlast\ntwo\nlast\n")
+}
+
+func (c *consoleSite) finishRenamedWork() {
+	file := c.t.TempDir() + "/ran"
+	c.setChain("renamed", file, "false")
+	c.Open(c.base + "/" + c.admin.start("renamed"))
+	c.See("#owed button", "Retry")
+	unit, _ := c.admin.do(200, "GET", "jobs/renamed", "")
+	c.admin.do(200, "PUT", "jobs/renamed", strings.NewReplacer(`"one"`, `"first"`, `"false `, `"true `).Replace(unit))
+
+	c.Open(c.base + "/jobs/renamed")
+	for _, name := range []string{"job", "from"} {
+		c.Until(fmt.Sprintf(`[...document.querySelectorAll("#owed [name=%s] option")].map((o) => o.value).join() === "two,first"`, name))
+	}
+	c.Click("#owed button", "Retry")
+	c.See("#confirm", "first is its new name")
+	c.Inspect("renamed-job")
+	c.Click("#confirm button", "Accept the selected jobs")
+	c.Until(`location.pathname.startsWith("/sessions/")`)
+	c.Click("#owed button", "Retry")
+	c.See(".progress", "3 of 3 jobs succeeded")
+	c.wantFile(file, "one\ntwo\nlast\n")
+}

@@ -109,7 +109,9 @@ func (c *consoleSite) silenceWeeklyWithOneRequest() {
 	})
 	c.admin.stores("calendars", `"rules":[{"days":["sat"],"hours":["02:00-04:00"]}]`)
 	c.sendsOnly("DELETE silences", func() {
-		c.Click("#silences [data-end-silence]", "Remove")
+		c.Click("#silences [data-end]", "Remove")
+		c.See("#confirm", "Its later periods are removed too.")
+		c.Click("#confirm button", "Yes")
 		c.See("#toasts", "Ended the silence")
 	})
 	c.admin.shows("calendars", nil, []string{"weekly-"})

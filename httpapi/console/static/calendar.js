@@ -1,11 +1,28 @@
 "use strict";
-// Closes one date of a calendar. Its rule comes first, because the first matching rule applies.
+// Takes one date off: it closes the date, or adds it to a list of holidays, which operates on its holidays.
 ui.submits(document.getElementById("close-date"), async ({ date, note }) => {
-  const path = `/api/v1/calendars/${encodeURIComponent(date.form.dataset.calendar)}`,
-    { reply, etag } = await ui.api("GET", path);
-  const closing = { days: [date.value], closed: true, note: note.value.trim() || undefined },
-    isOfThatDate = (rule) => String(rule.days) === date.value;
-  const rules = [closing, ...reply.rules.filter((rule) => !isOfThatDate(rule))];
-  ui.flash(ui.outcome(await ui.api("PATCH", path, { rules }, { "If-Match": etag }), t("Closed {}.", date.value)));
-  location.assign(`?month=${date.value.slice(0, 7)}`);
+  const path = ui.pathOf("calendars", date.form.dataset.calendar),
+    isHoliday = "holidays" in date.form.dataset,
+    month = date.value.slice(0, 7);
+
+  async function takeOff() {
+    const { reply: calendar, etag } = await ui.api("GET", path),
+      { reply: days } = await ui.api("GET", `${path}/days?month=${month}`),
+      { hours = [] } = days.find((day) => day.date === date.value);
+    if (String(hours) === (isHoliday ? "00:00-24:00" : "")) return t("Nothing changed.");
+    if (date.value < calendar.from || date.value > calendar.until)
+      throw new Error(t("{} is outside the period of this calendar. Extend that with Edit first.", date.value));
+    const isOfThatDate = (rule) => String(rule.days) === date.value;
+    const rule = {
+      days: [date.value],
+      closed: !isHoliday || undefined,
+      note: note.value.trim() || calendar.rules.find((r) => isOfThatDate(r) && !r.closed === isHoliday)?.note,
+    };
+    const rules = [rule, ...calendar.rules.filter((r) => !isOfThatDate(r))]; // the first matching rule applies
+    const said = isHoliday ? t("Added the holiday {}.", date.value) : t("Closed {}.", date.value);
+    return ui.outcome(await ui.api("PATCH", path, { rules }, { "If-Match": etag }), said);
+  }
+
+  ui.flash(await takeOff());
+  location.assign(`?month=${month}`);
 });

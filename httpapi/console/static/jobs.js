@@ -1,5 +1,5 @@
 "use strict";
-// What the job pages do without a form: zoom, choose a job, follow output, pause a trigger, change a planned run.
+// What the job pages do without a form: zoom, choose a job, follow output, change a planned run.
 (() => {
   const $ = (id) => document.getElementById(id),
     main = $("main");
@@ -16,11 +16,6 @@
       Math.max(0.2, Math.min(3, factor * Math.min(width / natural.width, height / natural.height))),
     );
     main.classList.toggle("zoomed", factor > 0);
-  }
-
-  async function pause(name) {
-    ui.toast(ui.outcome(await ui.api("PATCH", triggerPath(name), { disabled: true }), t("Paused {}.", name)));
-    ui.refresh();
   }
 
   function replan({ replan: trigger, at, unit }) {
@@ -69,11 +64,10 @@
   });
 
   main.addEventListener("click", (event) => {
-    const data = event.target.closest("button")?.dataset ?? {},
+    const data = event.target.closest("[data-zoom], [data-replan]")?.dataset ?? {},
       link = event.target.closest("#session a[href^='?job=']");
     if (data.zoom) zoom(Number(data.zoom));
     if (data.replan) replan(data);
-    if (data.pause) pause(data.pause).catch(async (e) => ui.toast(await errorText(e.message), "bad"));
     if (link && !event.ctrlKey && !event.metaKey) {
       event.preventDefault();
       history.replaceState(null, "", link.getAttribute("href"));

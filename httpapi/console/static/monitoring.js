@@ -122,15 +122,14 @@
     ui.toast(t("Node {} now has the address {}.", id, address));
   }
   document.addEventListener("click", async ({ target }) => {
-    const button = target.closest("[data-test], [data-end-silence], [data-accept], [data-address]");
+    const button = target.closest("[data-test], [data-accept], [data-address]");
     if (!button) return;
-    const { test, node, endSilence, accept, address } = button.dataset;
+    const { test, node, accept, address } = button.dataset;
     button.disabled = true;
     try {
       if (test) await testMonitor(test, node);
       if (accept) await acceptDevice(accept);
       if (address) await useAddress(node, address);
-      if (endSilence) ui.toast(await ui.endSilence(endSilence));
     } catch (e) {
       ui.toast(await errorText(e.message), "bad");
     }
@@ -238,7 +237,7 @@
       priority: { priorities: listOrNull(selector.priorities) },
       from: { from: f.from.value.trim() ? from : null },
       until: { until },
-      comment: { comment: f.comment.value || null },
+      comment: { comment: f.comment.value || null, author: null }, // the manager enters its writer
     };
     const changes = Object.entries(fields).filter(([field]) => f[field].value !== shown[field]),
       patch = Object.assign({}, ...changes.map(([, change]) => change));

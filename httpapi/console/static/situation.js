@@ -1,4 +1,4 @@
-// Pauses a monitor, and ends a silence, a pause or a maintenance wherever a situation shows it.
+// Pauses a monitor or a trigger, and ends a silence, a pause or a maintenance wherever a situation shows it.
 (() => {
   const maxListed = 20;
   // listed joins the first names of a list, for a question.
@@ -37,8 +37,9 @@
   }
 
   // pause asks first if that closes alerts.
-  async function pause(name) {
-    const path = pathOf("monitors", name),
+  async function pause(object) {
+    const [plural, name] = object.split("/"),
+      path = pathOf(plural, name),
       ends = await ui.allConsequences(await ui.dryRun("PATCH", path, { disabled: true }));
     if (ends.length && !(await ui.confirm(t("Pause {}?", name), ends))) return;
     return ui.outcome(await ui.api("PATCH", path, { disabled: true }), t("Paused {}.", name));

@@ -186,6 +186,13 @@
       throw new Error(t("The recovery value must be on the healthy side of the thresholds."));
     const all = f.reach.value === "all",
       item = { monitor: chart.monitor, key: all ? "" : f.key.value, metrics: [chart.metric] };
+    const was = current(),
+      sameLimits = limits.every((name) => threshold[name] === was[name]),
+      sameSide = Boolean(threshold.below) === Boolean(was.below) || limits.every((name) => was[name] === undefined);
+    if (!all && sameLimits && sameSide) {
+      dialog.close(); // an exception would only detach the node from its monitor
+      return ui.toast(t("Nothing changed."));
+    }
     const exceptions = await change(item, all ? "set-all" : "set", [["threshold", JSON.stringify(threshold)]]);
     dialog.close();
     exceptions

@@ -80,6 +80,28 @@
       );
       return from && { ...operation, from };
     },
+    async "work-renamed"(operation, { gone }, form) {
+      const boxes = [...form.querySelectorAll("[data-added]")].map(({ value }, _, all) =>
+        h("input", { type: "checkbox", value, checked: all.length === 1 || operation.jobs?.includes(value) }),
+      );
+      // Running new jobs also runs those whose outcome is unknown, which have a button and a warning of their own.
+      const mayRun = operation.verb === "retry" && !form.querySelector("[value=unknown]");
+      const answer = await ui.choose(
+        t("Was a job renamed?"),
+        [
+          t("{} has already run, and is no longer in the unit.", gone),
+          ...boxes.map((box) =>
+            h("label", { className: "pick" }, box, " ", t("{} is its new name, and counts as done", box.value)),
+          ),
+        ],
+        { same: t("Accept the selected jobs"), ...(mayRun && { other: t("No, run the new jobs") }) },
+      );
+      if (answer !== "same") return answer && { ...operation, unknown: true };
+      const renamed = boxes.filter((box) => box.checked).map((box) => box.value);
+      if (!renamed.length) throw new Error(t("Select the new name of the job."));
+      const { comment, variables, jobs = [] } = operation;
+      return { verb: "accept", comment, variables, jobs: [...new Set([...jobs, ...renamed])] };
+    },
   };
   async function agreesToRepeat({ unit, repeated, note, note_fact }) {
     const details = [
@@ -88,15 +110,16 @@
     ];
     return ui.confirm(t("Run finished jobs of {} again?", unit), details);
   }
-  async function operate(path, operation) {
+  async function operate(form, operation) {
+    const path = `work/${encodeURIComponent(form.dataset.work)}/operate`;
     let planned;
     try {
       planned = await post(path, { ...operation, dry_run: true });
     } catch (e) {
       const complete = completions[e.fact?.code];
       if (!complete) throw e;
-      const completed = await complete(operation, e.fact.args);
-      return completed && operate(path, completed);
+      const completed = await complete(operation, e.fact.args, form);
+      return completed && operate(form, completed);
     }
     if (planned.repeated && !(await agreesToRepeat(planned))) return;
     const { session } = await post(path, operation);
@@ -104,7 +127,5 @@
   }
 
   ui.takesOver("#start", start);
-  ui.takesOver("[data-work] button", (form, button) =>
-    operate(`work/${encodeURIComponent(form.dataset.work)}/operate`, operationOf(form.elements, button)),
-  );
+  ui.takesOver("[data-work] button", (form, button) => operate(form, operationOf(form.elements, button)));
 })();

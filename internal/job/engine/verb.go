@@ -226,7 +226,7 @@ func (s *session) again(i int, op futago.JobOperation) *futago.Error {
 			return refuse("job %s has not run on node %s", j.def.ID, node)
 		}
 	}
-	later := s.later(i, func(*job) bool { return true })
+	later := s.successors(i)
 	for k := range s.jobs {
 		if busy := s.jobs[k].busy > 0 && s.jobs[k].def.Jobs == nil; later[k] && busy {
 			return refuse("job %s comes after %s and is under way", s.jobs[k].def.ID, j.def.ID).WithAction("stop it first")
