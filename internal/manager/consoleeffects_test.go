@@ -203,7 +203,13 @@ func (c *consoleSite) addHolidays() {
 	takeOff("jp", "2099-01-01", "Add this holiday", "#toasts", "Nothing changed.")
 	takeOff("jp", "2100-01-04", "Add this holiday", "#close-date .note", "outside the period")
 	takeOff("off", "2099-01-06", "Close this date", "#toasts", "Nothing changed.")
+	c.Open(c.base + "/config?kind=calendars&name=jp")
+	c.Click("[data-key=holidays] .add", "")
+	c.Fill("[name=holidays]", "2099-01-07")
+	c.Click("#save", "")
+	c.See(".note.good", "Saved")
 	c.admin.stores("calendars/off/days?month=2099-01",
+		`{"date":"2099-01-07","business":false,"notes":["jp"]}`,
 		`{"date":"2099-01-01","business":false,"notes":["New Year"]}`,
 		`{"date":"2099-01-05","business":false,"notes":["jp"]}`,
 		`{"date":"2099-01-06","business":true,"notes":["Move"]}`)

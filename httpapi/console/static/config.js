@@ -218,15 +218,18 @@
     facility.id = await ui.freeName(ui.latinSlug(facility.id) || plural.slice(0, -1), "nodes", "scopes");
   }
   // closeFirst puts the closed dates that were added at a calendar's end, where they could close nothing, before
-  // its other rules. A date among its holidays becomes such a rule.
-  function closeFirst(calendar, storedRules = []) {
+  // its other rules. A date among its holidays becomes such a rule, or an open one in a list of holidays,
+  // which operates on its holidays.
+  async function closeFirst(calendar, storedRules = []) {
     const isDate = (text) => /^\d{4}-\d\d-\d\d$/.test(text);
     const isStored = (rule) => storedRules.some((old) => !Object.keys(ui.patchOf(old, rule)).length);
     const closesNewDates = (rule) => rule.closed && rule.days?.every(isDate) && !isStored(rule);
     const { rules = [], holidays = [] } = calendar;
     rules.unshift(...rules.splice(rules.findLastIndex((rule) => !closesNewDates(rule)) + 1));
     if (!holidays.some(isDate)) return;
-    rules.unshift({ days: holidays.filter(isDate), closed: true });
+    const { reply: all } = await ui.api("GET", "/api/v1/calendars");
+    const isHolidayList = all.some((other) => other.holidays?.includes(calendar.name));
+    rules.unshift({ days: holidays.filter(isDate), closed: !isHolidayList || undefined });
     calendar.holidays = holidays.every(isDate) ? undefined : holidays.filter((name) => !isDate(name));
   }
   const wallWarning = () =>
@@ -318,7 +321,7 @@
       const value = await view.read();
       if (plural === "displays" && !name) await nameDisplay(value, isWall ? "wall" : "status");
       if (key === "id" && !name) await nameFacility(value);
-      if (plural === "calendars") closeFirst(value, initial.rules);
+      if (plural === "calendars") await closeFirst(value, initial.rules);
       page.checkName(key, value[key]);
       if (plural === "displays" && !isWall) await completeServices(value);
       return value;
