@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
@@ -27,7 +28,7 @@ func withAudit(a *API, op *huma.Operation, f handler) handler {
 	}
 	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
 		d, input, request := draftOf(ctx), in.Elem(), requestIn(ctx)
-		if dry := input.FieldByName("DryRun"); request.DryRun || dry.IsValid() && dry.Bool() {
+		if request.DryRun || saysDryRun(input) || saysDryRun(input.FieldByName("Body")) {
 			out, err := f(ctx, in)
 			d.skip = futago.CodeOf(err) != futago.CodeForbidden
 			return out, err
@@ -44,6 +45,16 @@ func withAudit(a *API, op *huma.Operation, f handler) handler {
 		}
 		return out, err
 	}
+}
+
+// saysDryRun reports whether the parameters or the body of an operation ask for a dry run.
+func saysDryRun(v reflect.Value) bool {
+	v = reflect.Indirect(v)
+	if v.Kind() != reflect.Struct {
+		return false
+	}
+	dry := v.FieldByName("DryRun")
+	return dry.IsValid() && dry.Bool()
 }
 
 // differencesIn returns what an operation's output says about nodes and scopes.
@@ -132,6 +143,9 @@ func arguments(body reflect.Value) string {
 		doc, _ = json.Marshal(shown)
 	case NewSession:
 		doc, _ = json.Marshal(NewSession{Unit: v.Unit, Job: v.Job})
+	case work.WorkOperation:
+		v.Variables = nil // a refused one may be a secret
+		doc, _ = json.Marshal(v)
 	case Operation, StopRuns, NewToken, NewJoinToken, NewAgentToken, alert.Operation, eventnote.Operation, futago.GroupWord, futago.GroupHostWord:
 		doc, _ = json.Marshal(v)
 	}

@@ -21,6 +21,8 @@ func TestAuditTrail(t *testing.T) {
 	admin.do(201, "POST", "runs", `{"nodes":["n"],"command":"uptime","env":{"A":"hush5"}}`)
 	admin.do(200, "PUT", "settings/intake", `{"revision":0,"dedup":{},"communities":["hush6"]}`)
 	admin.do(200, "PUT", "calendars/dry?dry_run=true", `{"name":"dry","time_zone":"UTC","rules":[]}`)
+	admin.do(200, "POST", "business-days", `{"unit":"u","day":"2099-01-05","variables":{"V":"other"},"dry_run":true}`)
+	admin.do(404, "POST", "work/none/operate", `{"verb":"retry","from":"j","variables":{"V":"hush9"}}`)
 	admin.do(200, "PUT", "calendars/c", `{"name":"c","time_zone":"UTC","rules":[]}`)
 	admin.do(204, "DELETE", "calendars/c", "")
 	standby.do(201, "POST", "users", `{"name":"alice","role":"viewer","password":"hush hush hush"}`)
@@ -36,8 +38,9 @@ func TestAuditTrail(t *testing.T) {
 			`"who":"token admin","from":"127[^"]*","request":"PUT /api/v1/nodes/n","outcome":"done"`: 2,
 
 			`"before":.*"linux".*"after":.*"windows"`: 1, `"nodes/m","after"`: 1, `"jobs/u","after"`: 1, `"calendars/c","before"`: 1, `uptime`: 1,
-			`"token viewer".*"refused"`: 1, `"alice".*"refused"`: 1, `sign-in.*"refused"`: 2, `"alice".*"signed-in"`: 1,
-			`hush|argon|fgt_|calendars/dry|` + futago.SealedPrefix: 0,
+			`work/none/operate.*retry.*from`: 1,
+			`"token viewer".*"refused"`:      1, `"alice".*"refused"`: 1, `sign-in.*"refused"`: 2, `"alice".*"signed-in"`: 1,
+			`hush|argon|fgt_|calendars/dry|business-days|` + futago.SealedPrefix: 0,
 		} {
 			if n := len(regexp.MustCompile(pattern).FindAllString(got, -1)); n != want {
 				t.Errorf("%s matches %d times, want %d, in %s", pattern, n, want, got)
