@@ -203,6 +203,11 @@ func (c *consoleSite) addHolidays() {
 	takeOff("jp", "2099-01-01", "Add this holiday", "#toasts", "Nothing changed.")
 	takeOff("jp", "2100-01-04", "Add this holiday", "#close-date .note", "outside the period")
 	takeOff("off", "2099-01-06", "Close this date", "#toasts", "Nothing changed.")
+	c.admin.do(200, "PUT", "calendars/nights", `{"name":"nights","rules":[{"hours":["22:00-26:00"]}]}`)
+	takeOff("nights", "2099-01-10", "Close this date", "#toasts", "Closed 2099-01-10.")
+	c.admin.stores("calendars/nights/days?month=2099-01",
+		`{"date":"2099-01-10","business":false,"hours":["00:00-02:00"]`,
+		`{"date":"2099-01-11","business":false,"hours":["22:00-24:00"]`)
 	c.Open(c.base + "/config?kind=calendars&name=jp")
 	c.Click("[data-key=holidays] .add", "")
 	c.Fill("[name=holidays]", "2099-01-07")

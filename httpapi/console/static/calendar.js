@@ -5,6 +5,15 @@ ui.submits(document.getElementById("close-date"), async ({ date, note }) => {
     isHoliday = "holidays" in date.form.dataset,
     month = date.value.slice(0, 7);
 
+  // nightHours returns the hours of a calendar that names hours in every open rule, if some end after midnight.
+  // Closing those closes one night, and not the halves of two.
+  function nightHours({ rules }) {
+    const open = rules.filter((rule) => !rule.closed),
+      hours = [...new Set(open.flatMap((rule) => rule.hours ?? []))];
+    const isOvernight = hours.some((range) => range.slice(-5) > "24:00");
+    return isOvernight && open.every((rule) => rule.hours) ? hours : undefined;
+  }
+
   async function takeOff() {
     const { reply: calendar, etag } = await ui.api("GET", path),
       { reply: days } = await ui.api("GET", `${path}/days?month=${month}`),
@@ -15,6 +24,7 @@ ui.submits(document.getElementById("close-date"), async ({ date, note }) => {
     const isOfThatDate = (rule) => String(rule.days) === date.value;
     const rule = {
       days: [date.value],
+      hours: isHoliday ? undefined : nightHours(calendar),
       closed: !isHoliday || undefined,
       note: note.value.trim() || calendar.rules.find((r) => isOfThatDate(r) && !r.closed === isHoliday)?.note,
     };
