@@ -45,6 +45,7 @@ type Agent struct {
 	Status    statusCmd    `cmd:"" help:"Show the nodes and runs of the agent on this host."`
 	Check     checkCmd     `cmd:"" help:"Check this agent's enrolment and its connection to each manager."`
 	Uninstall uninstallCmd `cmd:"" help:"Remove the agent from this host: its service, data, configuration and program."`
+	Exec      execCmd      `cmd:"" hidden:"" help:"Supervise one command; started by the agent."`
 	Replace   replaceCmd   `cmd:"" hidden:"" help:"Replace the agent's program; started by an upgrade."`
 }
 

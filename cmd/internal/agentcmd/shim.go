@@ -25,25 +25,37 @@ func shimFor(configFile string) func(dir string) *exec.Cmd {
 	return func(dir string) *exec.Cmd { return self(slices.Concat(shimWords, []string{configFile, dir})...) }
 }
 
-// AsShim holds one command or does a task, and exits, if the agent has started this process for that.
+// AsShim runs the command agent exec, and exits, if the agent has started this process for that.
 // It comes before the parser of the command line, which takes longer to build than a short job runs.
 func AsShim() {
 	args := os.Args[1:]
 	if len(args) != len(shimWords)+2 || !slices.Equal(args[:len(shimWords)], shimWords) {
 		return
 	}
-	configFile, dir := args[len(shimWords)], args[len(shimWords)+1]
+	c := execCmd{configFlag{Config: args[len(shimWords)]}, args[len(shimWords)+1]}
+	if c.Run() != nil {
+		os.Exit(program.ExitFailed)
+	}
+	os.Exit(program.ExitOK)
+}
+
+type execCmd struct {
+	configFlag
+	Dir string `arg:"" help:"Directory of the run."`
+}
+
+// Run holds one command, or does a task. The agent reads why that was not possible.
+func (c *execCmd) Run() error {
 	time.AfterFunc(longRun, releaseStartupPages)
-	err := shim.Hold(dir, os.Stdout, func() (task.Managers, error) {
-		cfg, err := config.LoadAgent(configFile)
+	err := shim.Hold(c.Dir, os.Stdout, func() (task.Managers, error) {
+		cfg, err := config.LoadAgent(c.Config)
 		if err != nil {
 			return nil, err
 		}
 		return agent.Uplink(cfg)
 	})
 	if err != nil {
-		fmt.Fprintln(os.Stdout, err) // the agent reads it
-		os.Exit(program.ExitFailed)
+		fmt.Fprintln(os.Stdout, err)
 	}
-	os.Exit(program.ExitOK)
+	return err
 }
