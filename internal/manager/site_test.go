@@ -35,7 +35,7 @@ import (
 	"github.com/futago/futago/raftfsm/thirdvote/witness"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { goleak.VerifyTestMain(afterPings{m}) }
 
 // site is a cluster of managers of this process, each on a loopback address of
 // its own with fixed ports, and a witness.
