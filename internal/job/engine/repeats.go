@@ -2,7 +2,7 @@ package engine
 
 import "github.com/futago/futago/internal/futago"
 
-// Repeats returns the jobs that have succeeded, and that a start of an ended job makes run anew: that job,
+// Repeats returns the jobs that have succeeded, and that a start of an ended job makes run again: that job,
 // those within it, and those after it. whole is the session's top job, and jobs are the states of all its jobs.
 func Repeats(unit *futago.JobUnit, whole futago.JobID, jobs []futago.SessionJob, started futago.JobID) (ids []futago.JobID) {
 	s := newSession(nil, futago.JobSession{Unit: *unit, Job: whole})
@@ -18,20 +18,20 @@ func Repeats(unit *futago.JobUnit, whole futago.JobID, jobs []futago.SessionJob,
 	if !ok || s.jobs[i].State != futago.JobEnded {
 		return nil
 	}
-	anew := s.successors(i)
+	reset := s.successors(i)
 	for k := range s.jobs {
 		j := &s.jobs[k]
 		within := i <= k && k <= s.jobs[i].last
 		succeeded := j.State == futago.JobEnded && j.Status != futago.JobAbnormal && (j.Reason == futago.JobRan || j.Reason == futago.JobSet)
 		skipped := k != i && (j.def.Skip || j.WasSkip)
-		if (within || anew[k]) && j.def.Jobs == nil && succeeded && !skipped {
+		if (within || reset[k]) && j.def.Jobs == nil && succeeded && !skipped {
 			ids = append(ids, j.def.ID)
 		}
 	}
 	return ids
 }
 
-// successors returns which jobs wait anew when one that has ended starts again.
+// successors returns which jobs return to waiting when one that has ended restarts.
 func (s *session) successors(i int) []bool {
 	return s.later(i, func(*job) bool { return true })
 }

@@ -57,7 +57,7 @@ func after(t *testing.T, list []futago.Outcome, faults ...futago.Fault) futago.O
 }
 
 // TestTableOfFaults holds the forecast against each row of the table in
-// docs/guide/third-vote.md: whether the service goes on, and the word of the status.
+// docs/guide/third-vote.md: whether the service continues, and the status.
 func TestTableOfFaults(t *testing.T) {
 	hostA, hostB := fault(futago.PartHost, "a"), fault(futago.PartHost, "b")
 	link, vote := fault(futago.PartLink, ""), fault(futago.PartThirdVote, "")

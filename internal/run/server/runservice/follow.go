@@ -253,7 +253,7 @@ func (s Service) answerOutput(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// liveOutput follows a run at whoever was granted it.
+// liveOutput streams the output of a run from the executor that it was assigned to.
 func (s Service) liveOutput(ctx context.Context, node futago.FacilityID, name string, from futago.OutputPlace, take func(futago.OutputPart) error) error {
 	if replica, err := s.Env.Replica(); err == nil {
 		run, _ := replica.Machine.OpenRun(name)
