@@ -29,13 +29,13 @@ const (
 var heavyRoutes = map[int64][]string{
 	pageWork: {
 		"list-events", "/events", "/part/events", "/part/histogram", "/events.csv",
-		"list-alerts", "list-audit", "get-timeline", "/timeline",
+		"list-alerts", "am-list-alerts", "list-audit", "get-timeline", "/timeline",
 		"plan-jobs", "plan-triggers", "/jobs/{id}", "/schedule", "/schedule/preview", previewPath,
 		monitorapi.QueryRoute, "top-series", "delete-series", "/nodes/{id}/graphs", "/explore/top",
 		"diary", "get-runs-outcome",
 	},
 	siteWork: {
-		"am-list-alerts", "am-list-groups", "/alerts", "get-repository", "put-repository", "replay", "diag",
+		"am-list-groups", "/alerts", "get-repository", "put-repository", "replay", "diag",
 		"get-session", "export-sessions", "/sessions/{id}", "/sessions/{id}/jobs/{job}", "/sessions/{id}/failures",
 		"report-availability", "report-availability-csv", "report-jobs", "report-jobs-csv", "/reports", "/part/availability", "/reports/jobs",
 	},

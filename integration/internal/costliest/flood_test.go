@@ -199,27 +199,32 @@ func (c *cluster) floodAlerts(tb testing.TB) {
 	c.awaitAlert(tb, "too-many-alerts", "prometheus has the most")
 }
 
-// listAlerts has twenty clients ask for all alerts at once. Those whose turn does not come in time get 503.
+// listAlerts has twenty clients ask for all alerts at once, and each must get them.
+// A client whose turn does not come in time gets 503, and asks again.
 func (c *cluster) listAlerts(tb testing.TB) {
 	tb.Helper()
-	var clients sync.WaitGroup
-	var served atomic.Int32
-	for range 20 {
-		clients.Go(func() {
+	const clients = 20
+	var waiting sync.WaitGroup
+	var refusals atomic.Int32
+	for range clients {
+		waiting.Go(func() {
 			var list []struct{}
-			err := c.Get(tb.Context(), "/api/v2/alerts", nil, &list)
-			if err == nil && len(list) > 10_000 {
-				served.Add(1)
-			} else if !strings.HasPrefix(fmt.Sprint(err), "503 ") { // an error of this API has no code
+			var err error
+			for range clients { // each round serves at least one
+				err = c.Get(tb.Context(), "/api/v2/alerts", nil, &list)
+				isRefused := strings.HasPrefix(fmt.Sprint(err), "503 ") // an error of this API has no code
+				if !isRefused {
+					break
+				}
+				refusals.Add(1)
+			}
+			if err != nil || len(list) <= 10_000 {
 				tb.Errorf("got %d alerts, %v", len(list), err)
 			}
 		})
 	}
-	clients.Wait()
-	tb.Logf("%d clients got the list", served.Load())
-	if served.Load() == 0 {
-		tb.Error("no client got the list")
-	}
+	waiting.Wait()
+	tb.Logf("%d requests were refused, and repeated", refusals.Load())
 }
 
 // wideUnit has jobs with a run on each node of the fleet. They wait, because no agent serves it.
