@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/internal/config"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/resource/warning"
 )
 
 // Two sites have a host with the same name and address. One of them is enough to see what its agent does.
@@ -24,9 +23,9 @@ func TestNamesakes(t *testing.T) {
 	c := s.Client("a")
 	defer c.Close()
 	addNode := func(id, host string) (warnings string) {
-		ctx := warning.WithReceiver(t.Context(), func(text string) { warnings += text })
+		c := c.WithWarnings(func(text string) { warnings += text })
 		node := futago.Node{ID: futago.FacilityID(id), Platform: futago.PlatformLinux, HostNames: []string{"db1"}, Addresses: []netip.Addr{s.Lab.Addr(host)}}
-		s.must(c.Do(ctx, http.MethodPut, "/api/v1/nodes/"+id, "", node, nil))
+		s.must(c.Do(t.Context(), http.MethodPut, "/api/v1/nodes/"+id, "", node, nil))
 		return warnings
 	}
 	serves := func(host string, node futago.FacilityID) {

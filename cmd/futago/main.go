@@ -5,7 +5,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -18,8 +17,6 @@ import (
 	"github.com/futago/futago/cmd/internal/agentcmd"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/resource/effect"
-	"github.com/futago/futago/internal/resource/warning"
 )
 
 func main() {
@@ -35,8 +32,6 @@ func run(ctx context.Context, args []string, out, errw io.Writer) int {
 	return program.Run(ctx, l, func(k *kong.Context) error {
 		c.Settle()
 		e := &cli.Env{Ctx: ctx, Out: out, Err: errw, Global: &c.Globals, Command: program.Path(k.Selected())}
-		e.Ctx = warning.WithReceiver(ctx, func(w string) { fmt.Fprintf(e.Err, "Warning: %s\n", cli.Printable(e.Secrets.Hide(w))) })
-		e.Ctx = effect.WithReceiver(e.Ctx, &e.Written)
 		e.Secrets.StoredUnit = e.StoredUnit
 		e.UseLogin(k.Command())
 		defer showElapsed(e, e.Command)()

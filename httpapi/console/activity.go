@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/site/timeline"
 )
 
 const (
@@ -94,14 +93,14 @@ func (c *console) recentJobs(ctx context.Context) *recentJobs {
 		if err != nil {
 			return nil
 		}
-		for i := range page.Sessions { // a backend of an earlier release ignores the filters
-			if whole := &page.Sessions[i].Whole; timeline.SessionResult(whole) == result && !whole.EndedAt.Before(since) {
-				*count++
-				if result == "failed" && *count <= shownBusiest {
-					jobs.Failures = append(jobs.Failures, failedSession{page.Sessions[i].ID, page.Sessions[i].Unit, whole.EndedAt})
-				}
-				jobs.Capped = jobs.Capped || *count == futago.MaxPage
-			}
+		*count = len(page.Sessions)
+		jobs.Capped = jobs.Capped || *count == futago.MaxPage
+		if result != "failed" {
+			continue
+		}
+		for i := range min(*count, shownBusiest) {
+			failed := &page.Sessions[i]
+			jobs.Failures = append(jobs.Failures, failedSession{failed.ID, failed.Unit, failed.Whole.EndedAt})
 		}
 	}
 	return jobs

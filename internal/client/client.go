@@ -21,7 +21,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/version"
 )
@@ -50,6 +49,12 @@ const pingAfter = 5 * time.Second
 
 // Client is safe for concurrent use.
 type Client struct {
+	*managers
+	options options
+}
+
+// managers are the connections to a cluster, and what is known of them.
+type managers struct {
 	cfg  Config
 	http *http.Client
 	base []string // in the order of trying
@@ -65,7 +70,7 @@ func New(cfg Config) (*Client, error) {
 	if cfg.Timeout == 0 {
 		cfg.Timeout = 15 * time.Second
 	}
-	c := &Client{cfg: cfg}
+	c := &Client{managers: &managers{cfg: cfg}}
 	tr := &http.Transport{MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute, ForceAttemptHTTP2: true, DialContext: cfg.Dial}
 	tr.TLSHandshakeTimeout = 2 * cfg.Timeout // a handshake outlives a request that has timed out
 	if cfg.Dial == nil {                     // a dial must fail before its request does, to be recognised
@@ -131,7 +136,7 @@ func (p *Problem) err() *futago.Error {
 
 // Get decodes the answer to a GET into out.
 func (c *Client) Get(ctx context.Context, path string, query url.Values, out any) error {
-	query = withConsistency(ctx, query)
+	query = c.options.withConsistency(query)
 	if len(query) > 0 {
 		path += "?" + query.Encode()
 	}
@@ -182,7 +187,7 @@ func (c *Client) do(ctx context.Context, method, path string, body content, key 
 		}
 		if p, ok := errors.AsType[*problemError](err); ok && !starting(err) {
 			if p.Code == futago.CodeNotLeader && !c.cfg.StayPut {
-				err = c.toLeader(ctx, base, p, func(ctx context.Context, base string) error {
+				err = c.toLeader(ctx, base, p, func(c *Client, base string) error {
 					return c.once(ctx, method, base, path, body, key, out)
 				})
 			}
@@ -196,8 +201,9 @@ func (c *Client) do(ctx context.Context, method, path string, body content, key 
 // toLeader repeats a request that a standby has refused. The standby forwards it, and replies once it
 // has applied the change itself, so the next command sees the change when it asks the standby first.
 // Only if that fails without an effect does the request go to the leader directly.
-func (c *Client) toLeader(ctx context.Context, standby string, refusal *problemError, send func(ctx context.Context, base string) error) error {
-	forward := func() error { return send(context.WithValue(ctx, forwardKey{}, true), standby) }
+func (c *Client) toLeader(ctx context.Context, standby string, refusal *problemError, send func(c *Client, base string) error) error {
+	forwarding := c.with(func(o *options) { o.forwarded = true })
+	forward := func() error { return send(forwarding, standby) }
 	if c.cfg.Socket != "" { // a socket leads nowhere else
 		return throughFailover(ctx, forward)
 	}
@@ -210,7 +216,7 @@ func (c *Client) toLeader(ctx context.Context, standby string, refusal *problemE
 		return forwarded
 	}
 	leader := "https://" + refusal.LeaderAddress
-	err := send(ctx, leader)
+	err := send(c, leader)
 	if err == nil {
 		c.took.Store(leader)
 	}
@@ -219,9 +225,6 @@ func (c *Client) toLeader(ctx context.Context, standby string, refusal *problemE
 	}
 	return err
 }
-
-// forwardKey marks the context of a request that the standby is to forward.
-type forwardKey struct{}
 
 // unreachable reports whether a request failed before it was sent.
 func unreachable(err error) bool {
@@ -254,7 +257,7 @@ func (c *Client) request(ctx context.Context, method, base, path string, body co
 		req.Header.Set("Content-Type", body.kind)
 	}
 	req.Header.Set("User-Agent", "futago/"+version.Number)
-	req.Header.Set("Futago-Forward", strconv.FormatBool(ctx.Value(forwardKey{}) != nil))
+	req.Header.Set("Futago-Forward", strconv.FormatBool(c.options.forwarded))
 	if key != "" {
 		req.Header.Set("Idempotency-Key", key)
 	}
@@ -274,10 +277,7 @@ func (c *Client) once(ctx context.Context, method, base, path string, body conte
 	if err != nil {
 		return err
 	}
-	receiver := &effect.Receiver{}
-	if method != http.MethodGet {
-		receiver = effect.ReceiverOf(ctx)
-	}
+	receiver := c.options.receiver(method)
 	receiver.Ask(req.Header)
 	res, err := c.sendWithRevision(req)
 	if err != nil {
@@ -288,7 +288,9 @@ func (c *Client) once(ctx context.Context, method, base, path string, body conte
 	if res.StatusCode >= 300 {
 		return problem(res)
 	}
-	warning.Deliver(ctx, res.Header)
+	for _, text := range res.Header.Values(warning.Header) {
+		c.Warn(text)
+	}
 	if out == nil && !isReport || res.StatusCode == http.StatusNoContent {
 		_, _ = io.Copy(io.Discard, res.Body) // the status is the whole result
 		return nil

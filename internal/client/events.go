@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"encoding/json"
+	"net/http"
 	"net/url"
 	"strconv"
 	"time"
@@ -63,8 +64,7 @@ func (c *Client) Events(ctx context.Context, q futago.EventQuery) (p futago.Even
 
 // Status returns the cluster's status.
 func (c *Client) Status(ctx context.Context) (s futago.ClusterStatus, err error) {
-	ctx = context.WithValue(ctx, strongKey{}, nil) // the status has no strong form
-	err = c.Get(ctx, "/api/v1/status", nil, &s)
+	err = c.do(ctx, http.MethodGet, "/api/v1/status", content{}, "", &s) // it has no strong form
 	return s, err
 }
 

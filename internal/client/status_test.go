@@ -23,7 +23,7 @@ func TestStatusAmongStrongReads(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if status, err := c.Status(WithStrongReads(t.Context())); err != nil || status.ClusterVersion != 9 {
+	if status, err := c.WithStrongReads().Status(t.Context()); err != nil || status.ClusterVersion != 9 {
 		t.Errorf("got version %d, %v", status.ClusterVersion, err)
 	}
 }

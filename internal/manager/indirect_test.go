@@ -13,7 +13,6 @@ import (
 
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/configdir"
 )
 
@@ -185,7 +184,7 @@ func TestLimitedRoleExports(t *testing.T) {
 	admin.s.must(err)
 	defer c.Close()
 	said := ""
-	names, err := configdir.Export(warning.WithReceiver(t.Context(), func(text string) { said += text }), c, dir)
+	names, err := configdir.Export(t.Context(), c.WithWarnings(func(text string) { said += text }), dir)
 	admin.s.must(err)
 	units, err := os.ReadFile(filepath.Join(dir, "jobs.yaml"))
 	admin.s.must(err)

@@ -19,7 +19,6 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/internal/test/tier"
@@ -225,14 +224,14 @@ func (e *editing) applyModel(prune bool) []string {
 // applyTwice returns the warnings of the first time.
 func (o *owners) applyTwice(api *client.Client, files map[string][]byte, prune bool) (warnings []string) {
 	o.Helper()
-	ctx := warning.WithReceiver(o.Context(), func(text string) { warnings = append(warnings, text) })
-	plan, err := configdir.PlanFiles(ctx, api, files, prune)
+	listening := api.WithWarnings(func(text string) { warnings = append(warnings, text) })
+	plan, err := configdir.PlanFiles(o.Context(), listening, files, prune)
 	o.Must(err)
 	planned := len(warnings)
 	if o.forces {
 		plan.Force()
 	}
-	o.Must(plan.Apply(ctx))
+	o.Must(plan.Apply(o.Context()))
 	if o.rehearses && len(warnings) > planned {
 		o.Errorf("only the real run warns %q", warnings[planned:])
 	}

@@ -18,7 +18,6 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/task/tasktest/replicatest"
@@ -88,11 +87,11 @@ func TestPlanOfFilesWarnsOfScopesOnce(t *testing.T) {
 			d.use("own", "own", "", nil)
 		}
 		var warnings []string
-		ctx := warning.WithReceiver(t.Context(), func(text string) { warnings = append(warnings, text) })
-		plan, err := configdir.PlanFiles(ctx, d.connect(), map[string][]byte{"repository.yaml": []byte(`nodes: [{id: db2, templates: {own: {}}}]`)}, false)
+		api := d.connect().WithWarnings(func(text string) { warnings = append(warnings, text) })
+		plan, err := configdir.PlanFiles(t.Context(), api, map[string][]byte{"repository.yaml": []byte(`nodes: [{id: db2, templates: {own: {}}}]`)}, false)
 		d.Must(err)
 		d.warned(strings.Join(warnings, "\n"), want)
-		d.Must(plan.Apply(ctx))
+		d.Must(plan.Apply(t.Context()))
 		if len(warnings) != 1 {
 			t.Errorf("got the warnings %q", warnings)
 		}

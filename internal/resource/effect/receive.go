@@ -1,7 +1,6 @@
 package effect
 
 import (
-	"context"
 	"encoding/json"
 	"slices"
 	"sync"
@@ -15,27 +14,10 @@ type Receiver struct {
 
 	// Status is the HTTP status of the last write.
 	Status int
-	// Report is that of the last write. It has no Effect if the manager is older than 0.6.0, or
-	// if the write was not one of configuration.
+	// Report is that of the last write. It has no Effect if the write was not one of configuration.
 	Report Report
 
 	mu sync.Mutex
-}
-
-type receiverKey struct{}
-
-// WithReceiver has the outcome of the writes that are sent with the returned context stored in r.
-func WithReceiver(ctx context.Context, r *Receiver) context.Context {
-	return context.WithValue(ctx, receiverKey{}, r)
-}
-
-// ReceiverOf returns the context's receiver, or one that nothing reads.
-func ReceiverOf(ctx context.Context) *Receiver {
-	r, found := ctx.Value(receiverKey{}).(*Receiver)
-	if !found {
-		return &Receiver{}
-	}
-	return r
 }
 
 // Headers is an http.Header. Pure packages import this one, so it does not import net/http.

@@ -3,9 +3,7 @@
 package warning
 
 import (
-	"context"
 	"fmt"
-	"net/http"
 )
 
 // Header has one warning in each value.
@@ -26,37 +24,13 @@ func Values(list []string) []string {
 	return list
 }
 
-type receiverKey struct{}
-
-// WithReceiver has the warnings of the requests made with the returned context passed to receive.
-func WithReceiver(ctx context.Context, receive func(string)) context.Context {
-	return context.WithValue(ctx, receiverKey{}, receive)
-}
-
-// Add passes one warning to the context's receiver, if it has one.
-func Add(ctx context.Context, text string) { Deliver(ctx, http.Header{Header: {text}}) }
-
-// Deliver passes the warnings of a response to the context's receiver, if it has one.
-func Deliver(ctx context.Context, h http.Header) {
-	if receive, ok := ctx.Value(receiverKey{}).(func(string)); ok {
-		for _, w := range h.Values(Header) {
-			receive(w)
-		}
-	}
-}
-
-// Ignore returns a context whose warnings are dropped.
-func Ignore(ctx context.Context) context.Context {
-	return WithReceiver(ctx, func(string) {})
-}
-
-// Once returns a context that passes each distinct warning on to the receiver of ctx only once. It is for one goroutine.
-func Once(ctx context.Context) context.Context {
+// Once returns a function that passes each distinct warning on only once. It is for one goroutine.
+func Once(warn func(string)) func(string) {
 	seen := map[string]bool{}
-	return WithReceiver(ctx, func(text string) {
+	return func(text string) {
 		if !seen[text] {
 			seen[text] = true
-			Add(ctx, text)
+			warn(text)
 		}
-	})
+	}
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
 )
 
@@ -31,12 +30,15 @@ const (
 // unitBatchBytes keeps a request with thousands of jobs well within its timeout.
 const unitBatchBytes = 512 << 10
 
+// sender sends a request with a client, which decides who gets its warnings and outcome.
+type sender func(context.Context, *client.Client) error
+
 type step struct {
 	file string
 	// run may be repeated with the same idempotency key.
-	run func(ctx context.Context, key string) error
+	run func(ctx context.Context, c *client.Client, key string) error
 	// preview, if set, is a dry run of it. isPreviewed says that the plan has given the warnings of that.
-	preview     func(ctx context.Context) error
+	preview     sender
 	isPreviewed bool
 }
 
@@ -46,10 +48,10 @@ const (
 )
 
 // persist repeats a step whose reply was lost, as in a failover. It takes effect at most once.
-func (s step) persist(ctx context.Context) (err error) {
+func (s step) persist(ctx context.Context, c *client.Client) (err error) {
 	key, unknown := newKey(), error(nil)
 	for range attempts {
-		switch err = s.run(ctx, key); futago.CodeOf(err) {
+		switch err = s.run(ctx, c, key); futago.CodeOf(err) {
 		case futago.CodeUnknown:
 			unknown = err
 		case futago.CodeUnavailable:
@@ -79,23 +81,19 @@ func (p *Plan) Apply(ctx context.Context) error {
 		last = slices.Concat(last, p.owners)
 	}
 	for i, s := range append(steps, last...) {
-		ctx := ctx
+		c := p.client
 		validated := i < len(p.writes) && !slices.Contains(p.Unchecked, s.file)
 		held := i >= len(steps) && i-len(steps) < p.heldSteps
 		if validated || held || s.isPreviewed {
-			ctx = warning.Ignore(ctx) // the validation gave them, and knew what was to come
+			c = c.WithoutWarnings() // the validation gave them, and knew what was to come
 		}
-		if err := s.persist(ctx); err != nil && i > 0 {
+		if err := s.persist(ctx, c); err != nil && i > 0 {
 			return fmt.Errorf("the directory is partly applied; it stopped at %s: %w", p.source(s.file), err)
 		} else if err != nil {
 			return fmt.Errorf("%s: %w", p.source(s.file), err)
 		}
 	}
 	return nil
-}
-
-func warn(ctx context.Context, text string) {
-	warning.Deliver(ctx, http.Header{warning.Header: {text}})
 }
 
 func newKey() string {
@@ -161,7 +159,9 @@ func (s section) send(ctx context.Context, c *client.Client, key string, b batch
 	case s.info.OwnRoutes:
 		var reply struct{ Doubts []string }
 		err = sendForcing(ctx, c, dryRun || b.isForced, http.MethodPost, s.info.Path()+query, key, docsOf(b.objects), &reply)
-		warning.Deliver(ctx, http.Header{warning.Header: reply.Doubts})
+		for _, text := range reply.Doubts {
+			c.Warn(text)
+		}
 		return b.objects, err
 	default:
 		var effects []resource.Object
@@ -177,7 +177,7 @@ func (s section) send(ctx context.Context, c *client.Client, key string, b batch
 
 // remove retries objects that are in use, because their users may be later in the list.
 // Objects that only use each other are removed by force.
-func (p *Plan) remove(ctx context.Context, _ string) error {
+func (p *Plan) remove(ctx context.Context, _ *client.Client, _ string) error {
 	isTemplate := func(r removal) bool { return r.kind == templates.Templates }
 	if err := p.removeAll(ctx, slices.DeleteFunc(slices.Clone(p.removals), isTemplate)); err != nil {
 		return err
@@ -192,11 +192,11 @@ func (p *Plan) removeAll(ctx context.Context, list []removal) error {
 		var inUse []removal
 		var refusal error
 		for _, r := range list {
-			ctx := ctx
+			c := p.client
 			if r.isPreviewed {
-				ctx = warning.Ignore(ctx)
+				c = c.WithoutWarnings()
 			}
-			switch err := sendForcing(ctx, p.client, p.isForced, http.MethodDelete, r.request(url.Values{}), newKey(), nil, nil); futago.CodeOf(err) {
+			switch err := sendForcing(ctx, c, p.isForced, http.MethodDelete, r.request(url.Values{}), newKey(), nil, nil); futago.CodeOf(err) {
 			case "", futago.CodeNotFound:
 			case futago.CodeConflict:
 				inUse, refusal = append(inUse, r), err
@@ -208,7 +208,7 @@ func (p *Plan) removeAll(ctx context.Context, list []removal) error {
 			if slices.ContainsFunc(list, func(r removal) bool { return !r.onlyUsedBy(ctx, p.client, list) }) {
 				return refusal
 			}
-			if err := p.client.Do(warning.Ignore(ctx), http.MethodDelete, list[0].request(url.Values{"force": {"true"}}), newKey(), nil, nil); err != nil {
+			if err := p.client.WithoutWarnings().Do(ctx, http.MethodDelete, list[0].request(url.Values{"force": {"true"}}), newKey(), nil, nil); err != nil {
 				return err
 			}
 			inUse = inUse[1:]

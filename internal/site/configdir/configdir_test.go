@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
 )
@@ -63,13 +64,13 @@ func TestStepIsRepeatedWithItsKey(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var keys []string
-			err := step{run: func(_ context.Context, key string) error {
+			err := step{run: func(_ context.Context, _ *client.Client, key string) error {
 				keys = append(keys, key)
 				if c.replies[len(keys)-1] == "" {
 					return nil
 				}
 				return futago.Errorf(c.replies[len(keys)-1], "no")
-			}}.persist(t.Context())
+			}}.persist(t.Context(), nil)
 			if futago.CodeOf(err) != c.want || len(keys) != len(c.replies) || len(slices.Compact(keys)) != 1 {
 				t.Errorf("%s: %v after %q", name, err, keys)
 			}

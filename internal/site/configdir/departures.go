@@ -62,7 +62,7 @@ func holdDepartures(x *node.Index, changed futago.Repository) (first, last futag
 func (p *Plan) warnOfDepartures(ctx context.Context) error {
 	for i, d := range p.departures {
 		if i == maxDepartures {
-			warn(ctx, fmt.Sprintf("nodes leave %d more scopes, which may be in use", len(p.departures)-i))
+			p.client.Warn(fmt.Sprintf("nodes leave %d more scopes, which may be in use", len(p.departures)-i))
 			break
 		}
 		var users []resource.Link
@@ -72,7 +72,7 @@ func (p *Plan) warnOfDepartures(ctx context.Context) error {
 		}
 		users = slices.DeleteFunc(resource.AppliedToMembers(users), p.ends)
 		if len(users) > 0 {
-			warn(ctx, d.Describe(users))
+			p.client.Warn(d.Describe(users))
 		}
 	}
 	return nil

@@ -22,13 +22,13 @@ import (
 // them like those that the files define.
 
 // derive records the objects that follow from the files' templates and nodes.
-func (t *templatePlan) derive(ctx context.Context) error {
+func (t *templatePlan) derive(warn func(string)) error {
 	writes, err := t.Derive(&t.site)
 	if err != nil {
 		return err
 	}
 	for _, text := range writes.Warnings {
-		warn(ctx, text)
+		warn(text)
 	}
 	for _, path := range writes.Removals {
 		plural, name, _ := strings.Cut(path, "/")

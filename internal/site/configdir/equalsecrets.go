@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource/effect"
-	"github.com/futago/futago/internal/resource/warning"
 )
 
 // Only the manager can compare a secret with the stored one, so these functions ask it in a dry
@@ -28,8 +27,8 @@ func (p *Plan) repeatsSecrets(ctx context.Context, s section, stored json.RawMes
 		return false
 	}
 	var answer effect.Receiver
-	ctx = effect.WithReceiver(warning.Ignore(ctx), &answer)
-	_, err := s.send(ctx, p.client, newKey(), batch{objects: []object{o}, assumed: p.missing.named(o.refs)}, true)
+	c := p.client.WithoutWarnings().WithReceiver(&answer)
+	_, err := s.send(ctx, c, newKey(), batch{objects: []object{o}, assumed: p.missing.named(o.refs)}, true)
 	return err == nil && answer.Report.Effect == effect.Unchanged
 }
 
@@ -81,7 +80,7 @@ func (p *Plan) maskEqualNodes(ctx context.Context, nodes []*futago.Node) int {
 	}
 	nodes = nodes[:len(request.Nodes)]
 	var reply struct{ Differences []node.Difference }
-	err := p.client.Do(warning.Ignore(ctx), http.MethodPut, repositoryRoute+"?dry_run=true", newKey(), request, &reply)
+	err := p.client.WithoutWarnings().Do(ctx, http.MethodPut, repositoryRoute+"?dry_run=true", newKey(), request, &reply)
 	differs := map[futago.FacilityID]bool{}
 	for _, d := range reply.Differences {
 		differs[d.ID] = true

@@ -19,7 +19,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/host/atomicfile"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/resource/yamljson"
 )
 
@@ -75,7 +74,7 @@ func export(ctx context.Context, c *client.Client, dir string, references *refer
 	if err := writeFiles(dir, files); err != nil {
 		return Exported{}, err
 	}
-	warnOfOtherFiles(ctx, dir)
+	warnOfOtherFiles(dir, c.Warn)
 	return Exported{slices.Sorted(maps.Keys(files)), secrets}, nil
 }
 
@@ -118,7 +117,7 @@ func exportFiles(ctx context.Context, c *client.Client, references *referenceWri
 	missing, err := missingTargets(ctx, c)
 	hasCustomRole := futago.CodeOf(err) == futago.CodeForbidden
 	if hasCustomRole || forbidden != nil {
-		warn(ctx, fact.Text(inputfact.PartialExport.New(strings.Join(forbidden, ", "))))
+		c.Warn(fact.Text(inputfact.PartialExport.New(strings.Join(forbidden, ", "))))
 	}
 	if hasCustomRole {
 		return files, nil
@@ -148,12 +147,12 @@ func writeFiles(dir string, files map[string]*bytes.Buffer) error {
 }
 
 // warnOfOtherFiles names the files that apply reads beside those of the export.
-func warnOfOtherFiles(ctx context.Context, dir string) {
+func warnOfOtherFiles(dir string, warn func(string)) {
 	names, _ := listBelow(dir, ".") // apply reports an unreadable folder
 	for _, name := range names {
 		standard := standardFile(name)
 		if standard != "" && standard != name {
-			warning.Add(ctx, fmt.Sprintf("apply reads %s as well as %s, and refuses an object that is in both", name, standard))
+			warn(fmt.Sprintf("apply reads %s as well as %s, and refuses an object that is in both", name, standard))
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package configdir
 
 import (
-	"context"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -9,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/text/lazy"
 	"github.com/futago/futago/internal/text/textfile"
 )
@@ -52,7 +50,7 @@ func isKindFolder(name string) bool { return standardFile(filepath.Join(name, "a
 
 // readFiles returns a directory's configuration files by their standard names, or one such
 // file. It warns of every other file that looks like configuration.
-func readFiles(ctx context.Context, path string, prune bool) (map[string][]source, error) {
+func readFiles(path string, prune bool, warn func(string)) (map[string][]source, error) {
 	dir, names, err := listFiles(path)
 	if err != nil {
 		return nil, futago.Errorf(futago.CodeInvalid, "the directory cannot be read").Wrap(err)
@@ -70,7 +68,7 @@ func readFiles(ctx context.Context, path string, prune bool) (map[string][]sourc
 		case isYAML(name) && filepath.Dir(name) == ".":
 			return nil, futago.Errorf(futago.CodeInvalid, "%s is not a known file name", name).WithAction("use %s", strings.Join(standardFiles(), ", "))
 		case isYAML(name) || extension == ".json" || extension == ".csv":
-			warning.Add(ctx, name+" is not applied: apply reads only YAML files such as monitors.yaml and monitors/web.yaml")
+			warn(name + " is not applied: apply reads only YAML files such as monitors.yaml and monitors/web.yaml")
 		}
 	}
 	if len(files) == 0 {

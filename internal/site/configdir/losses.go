@@ -6,11 +6,11 @@ import (
 	"net/url"
 	"slices"
 
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/loss"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
 )
 
@@ -18,29 +18,29 @@ import (
 // out what its other requests prevent. So its warnings are the same whether or not it is applied.
 
 // collectLosses sends a dry run and adds what it would end to the plan. It passes on the other warnings.
-func (p *Plan) collectLosses(ctx context.Context, send func(context.Context) error) error {
-	answer, warnings, err := dryRun(ctx, send)
+func (p *Plan) collectLosses(ctx context.Context, send sender) error {
+	answer, warnings, err := p.dryRun(ctx, send)
 	p.losses = append(p.losses, answer...)
 	worded := loss.Warnings(answer)
 	for _, text := range warnings {
 		if !slices.Contains(worded, text) {
-			warn(ctx, text)
+			p.client.Warn(text)
 		}
 	}
 	return err
 }
 
-func dryRun(ctx context.Context, send func(context.Context) error) (losses []effect.Loss, warnings []string, _ error) {
+func (p *Plan) dryRun(ctx context.Context, send sender) (losses []effect.Loss, warnings []string, _ error) {
 	answer := effect.Receiver{WantsChanges: true}
-	ctx = warning.WithReceiver(effect.WithReceiver(ctx, &answer), func(text string) { warnings = append(warnings, text) })
-	err := send(ctx)
+	c := p.client.WithReceiver(&answer).WithWarnings(func(text string) { warnings = append(warnings, text) })
+	err := send(ctx, c)
 	return answer.Report.Losses, warnings, err
 }
 
 // preview asks what a request would end, keeps the losses that a test accepts, and reports whether the manager
 // has named any. The request may be valid only after earlier ones, so a refusal is no error here.
-func (p *Plan) preview(ctx context.Context, send func(context.Context) error, keep func(effect.Object) bool) (isAnswered bool) {
-	losses, _, _ := dryRun(ctx, send) // the request itself reports a refusal that remains
+func (p *Plan) preview(ctx context.Context, send sender, keep func(effect.Object) bool) (isAnswered bool) {
+	losses, _, _ := p.dryRun(ctx, send) // the request itself reports a refusal that remains
 	for _, l := range losses {
 		if keep(l.Of) {
 			p.losses = append(p.losses, l)
@@ -59,8 +59,8 @@ func (p *Plan) previewLosses(ctx context.Context) {
 	isRemoved := func(o effect.Object) bool { return removed[o] }
 	for i := range p.removals {
 		r := &p.removals[i]
-		r.isPreviewed = p.preview(ctx, func(ctx context.Context) error {
-			return p.client.Do(ctx, http.MethodDelete, r.request(url.Values{"dry_run": {"true"}, "force": {"true"}}), newKey(), nil, nil)
+		r.isPreviewed = p.preview(ctx, func(ctx context.Context, c *client.Client) error {
+			return c.Do(ctx, http.MethodDelete, r.request(url.Values{"dry_run": {"true"}, "force": {"true"}}), newKey(), nil, nil)
 		}, isRemoved)
 	}
 	rewritten := map[string]bool{}

@@ -15,7 +15,7 @@ import (
 )
 
 // merge returns one text for each kind, with its secrets resolved.
-func (r *Resolver) merge(ctx context.Context, files map[string][]source) (map[string][]byte, error) {
+func (r *Resolver) merge(ctx context.Context, files map[string][]source, warn func(string)) (map[string][]byte, error) {
 	needsResolver := func(file string) bool {
 		return slices.ContainsFunc(files[file], func(s source) bool { return NeedsResolver(s.text) })
 	}
@@ -41,7 +41,7 @@ func (r *Resolver) merge(ctx context.Context, files map[string][]source) (map[st
 			return nil, err
 		}
 	}
-	return merged, r.Check(ctx)
+	return merged, r.Check(ctx, warn)
 }
 
 func fileOf(k resource.Kind) string { return section{k, k.Describe()}.file() }

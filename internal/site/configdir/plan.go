@@ -89,11 +89,11 @@ type Plan struct {
 // NewPlan reads and validates a directory, and compares it with the cluster. A kind without
 // a file is left as it is, even with prune.
 func (r *Resolver) NewPlan(ctx context.Context, c *client.Client, dir string, prune bool) (*Plan, error) {
-	sources, err := readFiles(ctx, dir, prune)
+	sources, err := readFiles(dir, prune, c.Warn)
 	if err != nil {
 		return nil, err
 	}
-	files, err := r.merge(ctx, sources)
+	files, err := r.merge(ctx, sources, c.Warn)
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +116,7 @@ func PlanFiles(ctx context.Context, c *client.Client, files map[string][]byte, p
 }
 
 func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error) {
-	ctx = client.WithStrongReads(ctx) // a standby may lack the change that makes the files differ
+	p.client = p.client.WithStrongReads() // a standby may lack the change that makes the files differ
 	p.Changes, p.secrets, p.differing = []Change{}, masker{}, map[resource.Kind][]object{}
 	p.pending, p.pruned, p.provided, p.missing = targets{}, targets{}, targets{}, targets{}
 	p.droppedCopies = targets{}
@@ -179,7 +179,7 @@ func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error
 		return nil, err
 	}
 	for _, text := range loss.Warnings(p.losses) {
-		warn(ctx, text)
+		p.client.Warn(text)
 	}
 	return p, nil
 }
@@ -295,7 +295,7 @@ func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (
 
 func (p *Plan) addSection(ctx context.Context, c comparison) error {
 	for _, o := range c.wanted {
-		if err := p.checkPruned(ctx, c.section, o); err != nil {
+		if err := p.checkPruned(c.section, o); err != nil {
 			return err
 		}
 	}
@@ -314,9 +314,9 @@ func (p *Plan) addSection(ctx context.Context, c comparison) error {
 	}
 	for _, b := range c.batches(changed, p.missing) {
 		b.assumed = append(b.assumed, p.foreseen(c.section)...)
-		p.writes = append(p.writes, step{file: c.file(), run: func(ctx context.Context, key string) error {
+		p.writes = append(p.writes, step{file: c.file(), run: func(ctx context.Context, api *client.Client, key string) error {
 			b.isForced = p.isForced
-			_, err := c.send(ctx, p.client, key, b, false)
+			_, err := c.send(ctx, api, key, b, false)
 			return err
 		}})
 	}
@@ -367,8 +367,8 @@ func (p *Plan) learnSecrets(s section, objects []object) {
 
 // validate returns the objects that would change.
 func (p *Plan) validate(ctx context.Context, s section, b batch) (changed []object, err error) {
-	err = p.collectLosses(ctx, func(ctx context.Context) (err error) {
-		changed, err = s.send(ctx, p.client, newKey(), b, true)
+	err = p.collectLosses(ctx, func(ctx context.Context, c *client.Client) (err error) {
+		changed, err = s.send(ctx, c, newKey(), b, true)
 		return err
 	})
 	if futago.CodeOf(err) != futago.CodeInvalid || !p.needsPendingContent(s, b) {

@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
 )
 
@@ -97,22 +96,21 @@ func (w *ownerWrite) ownerOf(l resource.Link) string {
 // those of the stored objects that stay, and the others are about objects that the same files add or remove.
 func (p *Plan) withoutScopeWarnings(s step, w *ownerWrite) step {
 	run := s.run
-	s.run = func(ctx context.Context, key string) error {
+	s.run = func(ctx context.Context, c *client.Client, key string) error {
 		if p.leavesRemovedTemplate(w) { // the manager sees only a part of that change, and the plan has named what it ends
-			return run(warning.Ignore(ctx), key)
+			return run(ctx, c.WithoutWarnings(), key)
 		}
-		current := client.WithStrongReads(ctx)
-		joining, err := p.scopeWarnings(current, w.then.Index, w)
+		joining, err := p.scopeWarnings(ctx, w.then.Index, w)
 		if err != nil {
 			return err
 		}
-		leaving, err := p.departureWarnings(current, w)
+		leaving, err := p.departureWarnings(ctx, w)
 		if err != nil {
 			return err
 		}
-		return run(warning.WithReceiver(ctx, func(text string) {
+		return run(ctx, c.WithWarnings(func(text string) {
 			if !slices.Contains(joining, text) && !slices.Contains(leaving, text) {
-				warn(ctx, text)
+				c.Warn(text)
 			}
 		}), key)
 	}

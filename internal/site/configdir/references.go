@@ -21,7 +21,7 @@ const maxAssumed = 50
 // missingTargets returns the targets of the cluster's dangling references.
 func missingTargets(ctx context.Context, c *client.Client) (list []resource.Target, _ error) {
 	var links []resource.Link
-	if err := c.Get(ctx, resource.ReferencesPath, nil, &links); err != nil && futago.CodeOf(err) != futago.CodeNotFound {
+	if err := c.Get(ctx, resource.ReferencesPath, nil, &links); err != nil {
 		return nil, err
 	}
 	seen := targets{}
@@ -66,10 +66,10 @@ func (set targets) named(refs []resource.Ref) (list []resource.Target) {
 
 // checkPruned refuses an object that needs something which the plan removes, and warns of a
 // wildcard that loses its last match.
-func (p *Plan) checkPruned(ctx context.Context, s section, o object) error {
+func (p *Plan) checkPruned(s section, o object) error {
 	for i, r := range o.refs {
 		if ref := o.refs[i : i+1]; r.Pattern && len(p.pruned.named(ref)) > 0 && len(p.provided.named(ref)) == 0 {
-			warn(ctx, resource.Link{Kind: s.info.Name, Object: o.name, Field: r.Field, To: r.Target()}.Unmatched())
+			p.client.Warn(resource.Link{Kind: s.info.Name, Object: o.name, Field: r.Field, To: r.Target()}.Unmatched())
 		}
 		if t := r.Target(); p.pruned[t] && !p.provided[t] {
 			return futago.Errorf(futago.CodeInvalid, "%s %q: %s: %s would be pruned", s.info.Name, o.name, r.Field, t).
@@ -88,7 +88,7 @@ func (p *Plan) checkStored(ctx context.Context, s section) error {
 	for i := 0; err == nil && i < len(stored); i++ {
 		if stored[i].refs, err = s.kind.JSON().Refs(stored[i].doc); err == nil {
 			stored[i].refs = p.templates.storedRefs(s, stored[i])
-			err = p.checkPruned(ctx, s, stored[i])
+			err = p.checkPruned(s, stored[i])
 		}
 	}
 	return err

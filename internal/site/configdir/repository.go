@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
@@ -121,13 +122,13 @@ func (p *Plan) facilityWrites(changed futago.Repository) (steps []step, _ error)
 		Scopes   []json.RawMessage `json:"scopes,omitempty"`
 	}
 	put := func(route string, body []byte) {
-		send := func(ctx context.Context, query, key string) error {
-			return p.client.Upload(ctx, http.MethodPut, route+query, key, "application/json", body, nil)
+		send := func(ctx context.Context, c *client.Client, query, key string) error {
+			return c.Upload(ctx, http.MethodPut, route+query, key, "application/json", body, nil)
 		}
 		steps = append(steps, step{
 			file:    repositoryFile,
-			run:     func(ctx context.Context, key string) error { return send(ctx, "", key) },
-			preview: func(ctx context.Context) error { return send(ctx, "?dry_run=true", newKey()) },
+			run:     func(ctx context.Context, c *client.Client, key string) error { return send(ctx, c, "", key) },
+			preview: func(ctx context.Context, c *client.Client) error { return send(ctx, c, "?dry_run=true", newKey()) },
 		})
 	}
 	r, size := request{Revision: changed.Revision}, 0
@@ -196,8 +197,8 @@ func (p *Plan) pruneFacilities(stored, wanted futago.Repository) error {
 	shown := url.Values{"assume": {resource.AnyDeparture.Class + ":" + resource.AnyDeparture.Name}}
 	route := repositoryRoute + "/removals?" + shown.Encode()
 	removing := func(ids []futago.FacilityID) step {
-		return step{file: repositoryFile, run: func(ctx context.Context, key string) error {
-			return p.client.Do(ctx, http.MethodPost, route, key, ids, nil)
+		return step{file: repositoryFile, run: func(ctx context.Context, c *client.Client, key string) error {
+			return c.Do(ctx, http.MethodPost, route, key, ids, nil)
 		}}
 	}
 	for ids := range slices.Chunk(scopes, batchFacilities) { // nothing uses them by then, so they end nothing
@@ -205,8 +206,8 @@ func (p *Plan) pruneFacilities(stored, wanted futago.Repository) error {
 	}
 	for ids := range slices.Chunk(nodes, batchFacilities) {
 		s := removing(ids)
-		s.preview = func(ctx context.Context) error {
-			return p.client.Do(ctx, http.MethodPost, route+"&dry_run=true&force=true", newKey(), ids, nil)
+		s.preview = func(ctx context.Context, c *client.Client) error {
+			return c.Do(ctx, http.MethodPost, route+"&dry_run=true&force=true", newKey(), ids, nil)
 		}
 		p.facilityRemovals = append(p.facilityRemovals, s)
 	}

@@ -13,7 +13,6 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/secretvar"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/text/secretref"
 	"github.com/futago/futago/internal/text/textfile"
@@ -127,7 +126,7 @@ func (r *Resolver) resolve(path string, ref secretref.Reference) string {
 
 // Check returns one error for all references that are missing, or else for all whose value
 // the cluster would not seal. It refuses a placeholder in a secret, and warns of spaces around one.
-func (r *Resolver) Check(ctx context.Context) error {
+func (r *Resolver) Check(ctx context.Context, warn func(string)) error {
 	files := r.unchecked
 	r.unchecked = nil
 	defer func() { r.problems = nil }()
@@ -135,7 +134,7 @@ func (r *Resolver) Check(ctx context.Context) error {
 		return listError("secrets are missing, so nothing was changed", r.problems)
 	}
 	for _, text := range r.padded {
-		warning.Add(ctx, text)
+		warn(text)
 	}
 	r.padded = nil
 	for _, f := range files {

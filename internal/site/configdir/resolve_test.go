@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/site/kinds"
 )
@@ -33,15 +32,15 @@ func writeSite(t *testing.T, pairs ...string) string {
 func load(t *testing.T, path string, prune bool) string {
 	t.Helper()
 	var warnings, out strings.Builder
-	ctx := warning.WithReceiver(t.Context(), func(w string) { fmt.Fprintln(&warnings, "Warning:", w) })
+	warn := func(w string) { fmt.Fprintln(&warnings, "Warning:", w) }
 	r := Resolver{StoredUnit: func(_ context.Context, id futago.JobID) (futago.JobUnit, error) {
 		return futago.JobUnit{Variables: []futago.JobVariable{{Name: "STORED", Type: futago.JobTypeSecret}}}, nil
 	}}
-	sources, err := readFiles(ctx, path, prune)
+	sources, err := readFiles(path, prune, warn)
 	if err != nil {
 		return "error: " + err.Error()
 	}
-	files, err := r.merge(ctx, sources)
+	files, err := r.merge(t.Context(), sources, warn)
 	if err != nil {
 		return "error: " + err.Error()
 	}

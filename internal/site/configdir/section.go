@@ -111,9 +111,7 @@ func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, 
 	} else {
 		docs, err = s.definitions(ctx, c)
 	}
-	if s.info.Since > 0 && futago.CodeOf(err) == futago.CodeNotFound { // the manager is older than the kind
-		return nil, nil
-	} else if err != nil {
+	if err != nil {
 		return nil, err
 	}
 	for _, doc := range docs {
@@ -148,35 +146,7 @@ func (s section) definitions(ctx context.Context, c *client.Client) (docs []json
 		return docs, err
 	}
 	err = c.Get(ctx, s.info.Path(), url.Values{"definitions": {"true"}}, &docs)
-	if futago.CodeOf(err) == futago.CodeInvalid { // a manager before 0.9.0 refuses the parameter
-		return s.definitionsOneByOne(ctx, c)
-	}
 	return docs, err
-}
-
-func (s section) definitionsOneByOne(ctx context.Context, c *client.Client) (docs []json.RawMessage, _ error) {
-	var statuses []struct {
-		ID, Name string
-		BuiltIn  bool `json:"built_in"`
-	}
-	if err := c.Get(ctx, s.info.Path(), nil, &statuses); err != nil {
-		return nil, err
-	}
-	for _, status := range statuses {
-		if status.BuiltIn {
-			continue
-		}
-		var doc json.RawMessage
-		err := c.Get(ctx, s.pathOf(cmp.Or(status.ID, status.Name)), nil, &doc)
-		if futago.CodeOf(err) == futago.CodeNotFound { // it was just removed
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		docs = append(docs, doc)
-	}
-	return docs, nil
 }
 
 // withoutPause returns a trigger's definition. Its pause is operating state, which files do not have.

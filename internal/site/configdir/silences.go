@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/silenceloss"
 )
 
@@ -66,12 +66,12 @@ func (p *Plan) addSilenceEnd(s *alert.Silence) {
 		p.losses = append(p.losses, effect.Loss{Kind: effect.LostSilence, What: left.What(left.Lost[i]), NeedsForce: !time.Now().Before(s.From)})
 	}
 	silences := section{alert.Silences, alert.Silences.Describe()}
-	p.silenceEnds = append(p.silenceEnds, step{file: "pruning", run: func(ctx context.Context, key string) error {
-		ctx = warning.Ignore(ctx) // the plan has named what ends
+	p.silenceEnds = append(p.silenceEnds, step{file: "pruning", run: func(ctx context.Context, c *client.Client, key string) error {
+		c = c.WithoutWarnings() // the plan has named what ends
 		if left.Rest != nil {
-			return p.client.Do(ctx, http.MethodPost, alert.Silences.Path(), key, []*alert.Silence{left.Rest}, nil)
+			return c.Do(ctx, http.MethodPost, alert.Silences.Path(), key, []*alert.Silence{left.Rest}, nil)
 		}
-		err := p.client.Do(ctx, http.MethodDelete, silences.pathOf(s.Name), key, nil, nil)
+		err := c.Do(ctx, http.MethodDelete, silences.pathOf(s.Name), key, nil, nil)
 		if futago.CodeOf(err) == futago.CodeNotFound {
 			return nil
 		}

@@ -31,18 +31,15 @@ import (
 // batchOwners is how many nodes one request gives their templates. Each may get copies of monitors.
 const batchOwners = 200
 
-// fetchTemplates returns the cluster's templates and monitors. An early release has no templates,
-// and a role may be unable to read them; nodes then appear to have none.
+// fetchTemplates returns the cluster's templates and monitors. A role may be unable
+// to read them; nodes then appear to have none.
 func fetchTemplates(ctx context.Context, c *client.Client) (all []templates.Available, monitors []monitoring.Monitor, _ error) {
 	err := c.Get(ctx, monitoring.Monitors.Path(), nil, &monitors)
 	if err == nil {
 		err = c.Get(ctx, templates.AvailablePath, nil, &all)
 	}
-	code := futago.CodeOf(err)
-	if code == futago.CodeForbidden {
-		warn(ctx, fact.Text(inputfact.TemplatesUnreadable.New()))
-	}
-	if code == futago.CodeNotFound || code == futago.CodeForbidden {
+	if futago.CodeOf(err) == futago.CodeForbidden {
+		c.Warn(fact.Text(inputfact.TemplatesUnreadable.New()))
 		return templates.All(nil), nil, nil
 	}
 	return all, monitors, err
@@ -141,7 +138,7 @@ func (p *Plan) readTemplates(ctx context.Context, files map[string][]byte) error
 	}
 	t.spared = t.Spared()
 	t.leaveMonitors(stored, has(fileOf(monitoring.Monitors)) && p.prune)
-	return t.derive(ctx)
+	return t.derive(p.client.Warn)
 }
 
 // fetchSite surveys the cluster's templates, and returns the objects that they belong with.
@@ -155,7 +152,7 @@ func (p *Plan) fetchSite(ctx context.Context, needsNodes bool) (s templates.Site
 	}
 	s.Monitors = monitors
 	err = p.client.Get(ctx, alert.Dependencies.Path(), nil, &s.Dependencies)
-	if code := futago.CodeOf(err); err != nil && code != futago.CodeForbidden && code != futago.CodeNotFound {
+	if err != nil && futago.CodeOf(err) != futago.CodeForbidden {
 		return s, err
 	}
 	t := &p.templates
@@ -261,7 +258,7 @@ func (p *Plan) addOwners(ctx context.Context, changed futago.Repository) (futago
 	t := &p.templates
 	unnamed := t.Unnamed()
 	if len(unnamed) > 0 {
-		warn(ctx, fact.Text(inputfact.TemplatesUnnamed.New(human.Few(unnamed))))
+		p.client.Warn(fact.Text(inputfact.TemplatesUnnamed.New(human.Few(unnamed))))
 	}
 	then := templates.Site{Index: t.Index.Updated(changeOf(t.Index, changed), 0, time.Time{})}
 	then.Monitors, then.Dependencies = t.site.Monitors, t.site.Dependencies
@@ -342,7 +339,7 @@ func (p *Plan) previewOwners(ctx context.Context, then templates.Site, nodes []f
 	write.nodes = slices.DeleteFunc(slices.Clone(nodes), func(n futago.Node) bool { return !differs[n.ID] })
 	warnings, err := p.scopeWarnings(ctx, p.templates.Index, write)
 	for _, text := range warnings {
-		warn(ctx, text)
+		p.client.Warn(text)
 	}
 	return write, err
 }

@@ -39,10 +39,16 @@ func (e *Env) Client() (*client.Client, error) {
 		cfg.Socket = socket
 	}
 	c, err := client.New(cfg)
-	if err == nil {
-		e.Clients = append(e.Clients, c)
+	if err != nil {
+		return nil, err
 	}
-	return c, err
+	e.Clients = append(e.Clients, c)
+	return c.WithWarnings(e.Warn).WithReceiver(&e.Written), nil
+}
+
+// Warn prints a warning, without the secrets that the command has read.
+func (e *Env) Warn(text string) {
+	fmt.Fprintf(e.Err, "Warning: %s\n", Printable(e.Secrets.Hide(text)))
 }
 
 // withPorts completes the addresses of managers. One without a port means that of a manager, as in

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/client"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/text/aligned"
 )
 
@@ -47,8 +46,8 @@ func (f RemoveFlags) RemoveWith(e *Env, path string, q url.Values, title, done s
 		if f.DryRun {
 			q.Set("dry_run", "true")
 		}
-		ctx := warning.WithReceiver(e.Ctx, func(effect string) { out.Effects = append(out.Effects, effect) })
-		return cl.Do(ctx, http.MethodDelete, strings.TrimSuffix(path+"?"+q.Encode(), "?"), NewKey(), nil, nil)
+		cl = cl.WithWarnings(func(effect string) { out.Effects = append(out.Effects, effect) })
+		return cl.Do(e.Ctx, http.MethodDelete, strings.TrimSuffix(path+"?"+q.Encode(), "?"), NewKey(), nil, nil)
 	}, func(t *aligned.Writer, r removal) {
 		Row(t, title+" "+dry.Outcome(done)+".")
 		for _, effect := range r.Effects {

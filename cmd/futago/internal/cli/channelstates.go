@@ -11,11 +11,11 @@ import (
 
 const channelColumns = "state\twaiting\toldest\tproblem"
 
-// channelStates returns the cells of channelColumns by channel. A custom role and an older manager have none.
+// channelStates returns the cells of channelColumns by channel. A custom role has none.
 func channelStates(e *Env, c *client.Client) (map[string]string, error) {
 	var list []alert.ChannelStatus
 	err := c.Get(e.Ctx, alert.ChannelStatusPath, nil, &list)
-	if code := futago.CodeOf(err); err != nil && (code == futago.CodeForbidden || code == futago.CodeNotFound) {
+	if futago.CodeOf(err) == futago.CodeForbidden {
 		return nil, nil
 	}
 	cells := map[string]string{}

@@ -80,6 +80,8 @@ type draft struct {
 	kind       resource.Kind
 	name, file string
 	stored     json.RawMessage
+	// asRead writes only if the object is still as it was read.
+	asRead *client.Client
 }
 
 func editObject(e *Env, k resource.Kind, name string) error {
@@ -88,8 +90,8 @@ func editObject(e *Env, k resource.Kind, name string) error {
 		return err
 	}
 	defer cl.Close()
-	ctx, d := client.WithRevision(e.Ctx), draft{kind: k, name: name}
-	if err := cl.Get(ctx, ObjectPath(k.Describe(), name), nil, &d.stored); err != nil {
+	d := draft{kind: k, name: name, asRead: cl.WithRevision()}
+	if err := d.asRead.Get(e.Ctx, ObjectPath(k.Describe(), name), nil, &d.stored); err != nil {
 		return err
 	}
 	f, err := os.CreateTemp("", "futago-*.yaml")
@@ -101,7 +103,7 @@ func editObject(e *Env, k resource.Kind, name string) error {
 		return errors.Join(err, os.Remove(d.file))
 	}
 	for {
-		if err = d.edit(ctx, e, cl); err == nil {
+		if err = d.edit(e, cl); err == nil {
 			return os.Remove(d.file)
 		}
 		if futago.CodeOf(err) != futago.CodeInvalid || !Agrees(e, Printable(err.Error())+"\nEdit again?") {
@@ -122,9 +124,9 @@ func Agrees(e *Env, question string) bool {
 }
 
 // edit runs the editor once, and stores the result.
-func (d draft) edit(ctx context.Context, e *Env, cl *client.Client) error {
+func (d draft) edit(e *Env, cl *client.Client) error {
 	name := cmp.Or(os.Getenv("VISUAL"), os.Getenv("EDITOR"), "vi")
-	editor := exec.CommandContext(context.WithoutCancel(ctx), "/bin/sh", "-c", name+` "$1"`, "sh", d.file) //nolint:gosec // the user's own editor
+	editor := exec.CommandContext(context.WithoutCancel(e.Ctx), "/bin/sh", "-c", name+` "$1"`, "sh", d.file) //nolint:gosec // the user's own editor
 	editor.Stdin, editor.Stdout, editor.Stderr = os.Stdin, os.Stdout, os.Stderr
 	if err := editor.Run(); err != nil {
 		return fmt.Errorf("the editor %q failed, so nothing was changed: %w", name, err)
@@ -140,9 +142,9 @@ func (d draft) edit(ctx context.Context, e *Env, cl *client.Client) error {
 	info, outcome, report := d.kind.Describe(), " is unchanged.", effect.Report{Effect: effect.Unchanged}
 	if before, _ := d.parse(d.stored); !bytes.Equal(before, after) { // what does not parse differs
 		if isMonitorKind(info) {
-			noteReach(e, cl, decodeMonitorChange(d.name, d.stored, after)) //nolint:contextcheck // ctx holds the revision of the edited object
+			noteReach(e, cl, decodeMonitorChange(d.name, d.stored, after))
 		}
-		if err := cl.Do(ctx, http.MethodPut, ObjectPath(info, d.name), NewKey(), after, nil); err != nil {
+		if err := d.asRead.Do(e.Ctx, http.MethodPut, ObjectPath(info, d.name), NewKey(), after, nil); err != nil {
 			return withLine(err, text)
 		}
 		outcome, report = " set."+e.Did(), e.Written.Report

@@ -63,7 +63,7 @@ func ReadObjectFiles[T any](e *Env, names []string, validate func(*T) error) (al
 			all, origins = append(all, v), append(origins, name)
 		}
 	}
-	if err := e.Secrets.Check(e.Ctx); err != nil {
+	if err := e.Secrets.Check(e.Ctx, e.Warn); err != nil {
 		return nil, err
 	}
 	for i := 0; validate != nil && i < len(all); i++ {
@@ -84,7 +84,7 @@ func ResolveDocument[T any](e *Env, name string, text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	if err := e.Secrets.Check(e.Ctx); err != nil || !e.Secrets.Resolved() {
+	if err := e.Secrets.Check(e.Ctx, e.Warn); err != nil || !e.Secrets.Resolved() {
 		return nil, err
 	}
 	return configdir.Encode(&v)

@@ -179,7 +179,7 @@ func (c *KindSetCmd[T]) Run(e *Env) error {
 		}
 		list, set, texts = append(list, f.objects...), append(set, f.names...), append(texts, f.text)
 	}
-	if err := e.Secrets.Check(e.Ctx); err != nil {
+	if err := e.Secrets.Check(e.Ctx, e.Warn); err != nil {
 		return err
 	}
 	cl, err := e.Client()

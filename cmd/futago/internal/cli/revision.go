@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"encoding/json"
 	"slices"
 
@@ -9,15 +8,15 @@ import (
 	"github.com/futago/futago/internal/resource/yamljson"
 )
 
-// WithRevision returns the context and the body of the request that replaces the settings at a path.
+// WithRevision returns the client and the body of the request that replaces the settings at a path.
 // The API requires a revision, so a file that names none gets the current one.
-func WithRevision(e *Env, cl *client.Client, path string, file []byte, body any) (context.Context, any, error) {
+func WithRevision(e *Env, cl *client.Client, path string, file []byte, body any) (*client.Client, any, error) {
 	if slices.Contains(yamljson.FirstFields(file), "revision") {
-		return e.Ctx, body, nil
+		return cl, body, nil
 	}
-	ctx := client.WithRevision(e.Ctx)
+	cl = cl.WithRevision()
 	var stored, fields map[string]json.RawMessage
-	if err := cl.Get(client.WithStrongReads(ctx), path, nil, &stored); err != nil {
+	if err := cl.WithStrongReads().Get(e.Ctx, path, nil, &stored); err != nil {
 		return nil, nil, err
 	}
 	text, err := json.Marshal(body)
@@ -25,8 +24,8 @@ func WithRevision(e *Env, cl *client.Client, path string, file []byte, body any)
 		return nil, nil, err
 	}
 	if json.Unmarshal(text, &fields) != nil || fields == nil {
-		return ctx, body, nil //nolint:nilerr // the API says what is wrong with it
+		return cl, body, nil //nolint:nilerr // the API says what is wrong with it
 	}
 	fields["revision"] = stored["revision"]
-	return ctx, fields, nil
+	return cl, fields, nil
 }

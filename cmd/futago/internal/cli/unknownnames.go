@@ -5,7 +5,6 @@ import (
 
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/text/human"
 )
 
@@ -13,7 +12,7 @@ import (
 // nor a history has that name. They return nil if they cannot tell.
 
 func KnownNode(e *Env, cl *client.Client, id futago.FacilityID) error {
-	history, err := cl.Runs(warning.Ignore(e.Ctx), futago.RunQuery{Facility: id, Limit: 1})
+	history, err := cl.WithoutWarnings().Runs(e.Ctx, futago.RunQuery{Facility: id, Limit: 1})
 	if err != nil || len(history.Runs) > 0 {
 		return nil //nolint:nilerr // it cannot tell
 	}
@@ -21,7 +20,7 @@ func KnownNode(e *Env, cl *client.Client, id futago.FacilityID) error {
 }
 
 func KnownUnit(e *Env, cl *client.Client, id futago.JobID) error {
-	history, err := cl.Sessions(warning.Ignore(e.Ctx), futago.SessionQuery{Unit: id, Limit: 1})
+	history, err := cl.WithoutWarnings().Sessions(e.Ctx, futago.SessionQuery{Unit: id, Limit: 1})
 	if err != nil || len(history.Sessions) > 0 {
 		return nil //nolint:nilerr // it cannot tell
 	}

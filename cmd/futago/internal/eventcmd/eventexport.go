@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/event/trapview"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/text/aligned"
 )
 
@@ -22,15 +21,15 @@ func (c *EventsCmd) export(e *cli.Env, q futago.EventQuery) error {
 	defer cl.Close()
 	explainMisses(e, cl, q, false)
 	if q.Before == 0 {
-		newest, err := cl.Events(warning.Ignore(e.Ctx), futago.EventQuery{Limit: 1})
+		newest, err := cl.WithoutWarnings().Events(e.Ctx, futago.EventQuery{Limit: 1})
 		if err != nil {
 			return err
 		}
 		q.Before = slices.Max(append(eventIDs(newest.Events), newest.Next)) + 1
 	}
 	q.Ascending, q.Limit = true, futago.MaxPage
-	for ctx := e.Ctx; ; ctx = warning.Ignore(e.Ctx) { // each page has the same warnings
-		page, notes, err := readPage(ctx, cl, q, c.CSV || e.Global.Output != "json")
+	for ; ; cl = cl.WithoutWarnings() { // each page has the same warnings
+		page, notes, err := readPage(e.Ctx, cl, q, c.CSV || e.Global.Output != "json")
 		if err == nil {
 			err = c.writePage(e, page.Events, notes, q.After == 0)
 		}

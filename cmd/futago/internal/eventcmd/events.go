@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/clusterfact"
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/text/aligned"
 )
 
@@ -125,7 +124,7 @@ func eventHeader(t *aligned.Writer) {
 
 // explainMisses says on standard error what a search may have missed.
 func explainMisses(e *cli.Env, cl *client.Client, q futago.EventQuery, empty bool) {
-	if at := late.First(warning.Ignore(e.Ctx), q, cl.Events); !at.IsZero() {
+	if at := late.First(e.Ctx, q, cl.WithoutWarnings().Events); !at.IsZero() {
 		fmt.Fprintf(e.Err, "Note: %s; add --late to list them.\n", fact.Text(clusterfact.LateEvents.New(at.Local().Format(time.DateTime))))
 	}
 	if empty && q.Text != "" && !strings.Contains(q.Text, "*") && e.Global.Output != "json" {

@@ -82,11 +82,11 @@ func (c *settingsApplyCmd) Run(e *cli.Env) error {
 		return err
 	}
 	return cli.Call(e, func(cl *client.Client, out *futago.IntakeSettings) error {
-		ctx, body, err := cli.WithRevision(e, cl, settingsPath, file, doc)
+		asRead, body, err := cli.WithRevision(e, cl, settingsPath, file, doc)
 		if err != nil {
 			return err
 		}
-		return cl.Do(ctx, http.MethodPut, settingsPath+c.Request(e), cli.NewKey(), body, out)
+		return asRead.Do(e.Ctx, http.MethodPut, settingsPath+c.Request(e), cli.NewKey(), body, out)
 	}, func(t *aligned.Writer, s futago.IntakeSettings) {
 		cli.Row(t, "Settings "+c.Outcome("replaced")+"; revision", fmt.Sprint(s.Revision, e.Did()))
 	})

@@ -205,11 +205,11 @@ func (c *probeLoadCmd) Run(e *cli.Env) error {
 		if *out, err = c.await(e, cl, &p); err != nil || out.State != guest.Failed {
 			return err
 		}
-		stillOurs := client.WithMatch(e.Ctx, p.Revision())
+		stillOurs := cl.WithMatch(p.Revision())
 		if previous != nil {
-			err = cl.Do(stillOurs, http.MethodPut, path, cli.NewKey(), previous, nil)
+			err = stillOurs.Do(e.Ctx, http.MethodPut, path, cli.NewKey(), previous, nil)
 		} else {
-			err = cl.Do(stillOurs, http.MethodDelete, path, cli.NewKey(), nil, nil)
+			err = stillOurs.Do(e.Ctx, http.MethodDelete, path, cli.NewKey(), nil, nil)
 		}
 		replaced := e.Written.Status == http.StatusPreconditionFailed
 		if err != nil && !replaced {
@@ -236,12 +236,12 @@ func (c *probeLoadCmd) store(e *cli.Env, cl *client.Client, p guest.Probe) (*gue
 		if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
 			return nil, err
 		}
-		asRead := client.WithAbsence(e.Ctx)
+		asRead := cl.WithAbsence()
 		if previous != nil {
-			asRead = client.WithMatch(e.Ctx, previous.Revision())
+			asRead = cl.WithMatch(previous.Revision())
 		}
 		e.Written.Status = 0
-		err = cl.Do(asRead, http.MethodPut, path, cli.NewKey(), p, nil)
+		err = asRead.Do(e.Ctx, http.MethodPut, path, cli.NewKey(), p, nil)
 		if err == nil || e.Written.Status != http.StatusPreconditionFailed {
 			return previous, err
 		}

@@ -120,7 +120,7 @@ func asCopy(e *cli.Env, cl *client.Client, u *futago.JobUnit) {
 	if u.Revision == 0 {
 		return
 	}
-	if _, err := cl.JobUnit(client.WithStrongReads(e.Ctx), u.ID); futago.CodeOf(err) == futago.CodeNotFound {
+	if _, err := cl.WithStrongReads().JobUnit(e.Ctx, u.ID); futago.CodeOf(err) == futago.CodeNotFound {
 		fmt.Fprintf(e.Err, "Note: unit %s does not exist, so its revision is ignored.\n", u.ID)
 		u.Revision = 0
 	}

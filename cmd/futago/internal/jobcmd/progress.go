@@ -109,7 +109,7 @@ func currentSession(e *cli.Env, cl *client.Client, id string) (futago.SessionDet
 	s, err := cl.Session(e.Ctx, id)
 	ended := err == nil && s.Whole.State == futago.JobEnded
 	if ended || futago.CodeOf(err) == futago.CodeNotFound {
-		return cl.Session(client.WithStrongReads(e.Ctx), id)
+		return cl.WithStrongReads().Session(e.Ctx, id)
 	}
 	return s, err
 }

@@ -42,7 +42,7 @@ func (c *displayCreateCmd) Run(e *cli.Env) error {
 	}
 	return cli.Call(e, func(cl *client.Client, out *display.Link) error {
 		path := cli.ObjectPath(display.Displays.Info, c.Name)
-		err := cl.Do(client.WithAbsence(e.Ctx), http.MethodPut, path, cli.NewKey(), d, nil)
+		err := cl.WithAbsence().Do(e.Ctx, http.MethodPut, path, cli.NewKey(), d, nil)
 		if e.Written.Status == http.StatusPreconditionFailed {
 			return futago.Errorf(futago.CodeConflict, "display %q exists already", c.Name).WithAction("see futago display link %s", c.Name)
 		}

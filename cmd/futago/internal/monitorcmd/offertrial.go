@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/client"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/internal/text/lazy"
 )
@@ -49,7 +48,8 @@ func (o *offerTrial) run(e *cli.Env, cl *client.Client) {
 
 // try notes the first check that fails on each node of a name.
 func (o *offerTrial) try(e *cli.Env, cl *client.Client, name string) error {
-	in, ctx := &o.intent, warning.Ignore(e.Ctx) // the change itself gives them
+	in := &o.intent
+	cl = cl.WithoutWarnings() // the change itself gives them
 	q := url.Values{"template": {in.Template}, "name": {name}, "action": {string(in.Action)}, "unset": in.Unset, "consistency": {"strong"}}
 	q.Set("offer", "true")
 	q.Set("use", in.Use)
@@ -58,7 +58,7 @@ func (o *offerTrial) try(e *cli.Env, cl *client.Client, name string) error {
 		q.Add("set", parameter+"="+string(value))
 	}
 	var plan templates.Plan
-	if err := cl.Get(ctx, templates.PlanPath, q, &plan); err != nil {
+	if err := cl.Get(e.Ctx, templates.PlanPath, q, &plan); err != nil {
 		return err
 	}
 	failed := map[string]bool{}
@@ -68,7 +68,7 @@ func (o *offerTrial) try(e *cli.Env, cl *client.Client, name string) error {
 		}
 		signIn(&m, in.Account)
 		var statuses []monitoring.Status
-		if err := cl.Do(ctx, http.MethodPost, monitoring.TestPath, cli.NewKey(), m, &statuses); err != nil {
+		if err := cl.Do(e.Ctx, http.MethodPost, monitoring.TestPath, cli.NewKey(), m, &statuses); err != nil {
 			return err
 		}
 		for i := range statuses {

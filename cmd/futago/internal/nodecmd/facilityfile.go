@@ -40,7 +40,7 @@ func setFacilityFile[T any](e *cli.Env, f cli.DryRunFlag, file, collection strin
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	err = e.Secrets.Check(e.Ctx)
+	err = e.Secrets.Check(e.Ctx, e.Warn)
 	if err != nil {
 		return err
 	}

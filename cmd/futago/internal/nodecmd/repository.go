@@ -215,11 +215,11 @@ func (c *rulesApplyCmd) Run(e *cli.Env) error {
 		r.Rules = []futago.RegistrationRule{}
 	}
 	return cli.Call(e, func(cl *client.Client, out *futago.Registration) error {
-		ctx, body, err := cli.WithRevision(e, cl, cli.RegistrationPath, doc, r)
+		asRead, body, err := cli.WithRevision(e, cl, cli.RegistrationPath, doc, r)
 		if err != nil {
 			return err
 		}
-		return cl.Do(ctx, http.MethodPut, cli.RegistrationPath+cli.DryRunQuery(c.DryRun), cli.NewKey(), body, out)
+		return asRead.Do(e.Ctx, http.MethodPut, cli.RegistrationPath+cli.DryRunQuery(c.DryRun), cli.NewKey(), body, out)
 	}, func(t *aligned.Writer, r futago.Registration) {
 		if c.DryRun {
 			cli.Row(t, fmt.Sprintf("%d rules would be set.", len(r.Rules)))

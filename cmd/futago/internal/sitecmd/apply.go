@@ -98,8 +98,8 @@ func (c *ApplyCmd) Run(e *cli.Env) error {
 		return err
 	}
 	defer cl.Close()
-	ctx := warning.Once(e.Ctx) // a request repeats what the plan has said
-	plan, err := e.Secrets.NewPlan(ctx, cl, c.Directory, c.Prune)
+	cl = cl.WithWarnings(warning.Once(e.Warn)) // a request repeats what the plan has said
+	plan, err := e.Secrets.NewPlan(e.Ctx, cl, c.Directory, c.Prune)
 	if err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func (c *ApplyCmd) Run(e *cli.Env) error {
 		}
 		fmt.Fprintf(e.Err, "Dry run. Changes pending: %d. %s\n", len(plan.Changes), outcome.counts())
 	default:
-		if err = plan.Apply(ctx); err == nil {
+		if err = plan.Apply(e.Ctx); err == nil {
 			fmt.Fprintf(e.Err, "Changes applied: %d. %s\n", len(plan.Changes), outcome.counts())
 		}
 	}

@@ -2,29 +2,10 @@ package client
 
 import (
 	"context"
-	"maps"
-	"net/url"
 	"time"
 
 	"github.com/futago/futago/internal/futago"
 )
-
-type strongKey struct{}
-
-// WithStrongReads returns a context in which [Client.Get] sees every change that was confirmed before.
-// It is for a command that decides from its reads what to write.
-func WithStrongReads(ctx context.Context) context.Context {
-	return context.WithValue(ctx, strongKey{}, true)
-}
-
-func withConsistency(ctx context.Context, query url.Values) url.Values {
-	if ctx.Value(strongKey{}) == nil {
-		return query
-	}
-	strong := url.Values{"consistency": {"strong"}}
-	maps.Copy(strong, query)
-	return strong
-}
 
 // A standby that cannot reach its leader is asked again for as long as a manager waits for an election.
 const (
