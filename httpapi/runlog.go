@@ -2,12 +2,12 @@ package httpapi
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -109,10 +109,7 @@ func (l *shownLog) contentType() string {
 	if l.Format != "text" {
 		return formNDJSON
 	}
-	if slices.Contains([]string{"shift_jis", "euc-jp", "iso-8859-1"}, l.charset) {
-		return "text/plain; charset=" + l.charset
-	}
-	return "text/plain; charset=utf-8"
+	return "text/plain; charset=" + cmp.Or(charset.Canonical(l.charset), charset.UTF8)
 }
 
 func (l *shownLog) write() error {

@@ -42,8 +42,7 @@ func (r shownRun) Charset() string { return r.charset }
 // Decoded converts the text of a stream for display.
 func (r shownRun) Decoded(raw futago.Output, o output) output {
 	if r.charset != "" {
-		text, _ := charset.Decode(raw.Tail, r.charset)
-		o = o.with(text)
+		o = o.with(charset.Document(raw.Tail, r.charset))
 	}
 	return o
 }

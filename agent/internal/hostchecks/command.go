@@ -49,8 +49,7 @@ func (b *limitedBuffer) text(setting string) string {
 	if setting == "" {
 		data = fromConsole(data)
 	}
-	text, _ := charset.Decode(data, setting)
-	return text
+	return charset.Document(data, setting)
 }
 
 var errTimeout = errors.New("timed out and was killed")

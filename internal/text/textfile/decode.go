@@ -17,12 +17,7 @@ func Decode(file []byte) (string, error) {
 	if bytes.HasPrefix(file, []byte("PK\x03\x04")) || bytes.HasPrefix(file, []byte("\xd0\xcf\x11\xe0")) {
 		return "", futago.Errorf(futago.CodeInvalid, "the file is a workbook or an archive, not text").WithAction("save it as CSV UTF-8")
 	}
-	text := TrimBOM(file)
-	if isMarked := text != string(file); !isMarked && !utf8.Valid(file) {
-		// A file often has only a name or two that are not ASCII. General detectors misread those.
-		text, _ = charset.Decode(file, "")
-	}
-	return checked(file, text)
+	return checked(file, charset.Document(file, ""))
 }
 
 // Secret is [Decode] for a file with a password or a key, whose encoding must not be guessed.

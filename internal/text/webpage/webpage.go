@@ -3,7 +3,6 @@ package webpage
 
 import (
 	"bufio"
-	"bytes"
 	"compress/flate"
 	"compress/gzip"
 	"compress/zlib"
@@ -14,7 +13,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	htmlcharset "golang.org/x/net/html/charset"
 
@@ -81,19 +79,15 @@ func inflate(body *bufio.Reader, name string) (io.Reader, error) {
 	return flate.NewReader(body), nil
 }
 
-// Decode returns a body as UTF-8. A byte order mark decides, then valid UTF-8 beyond ASCII,
-// then the Content-Type, then a meta element. Otherwise the character set is guessed.
+// Decode returns a body as UTF-8. Its Content-Type or a meta element declares its character set.
 func Decode(body []byte, contentType string) (string, error) {
-	e, name, certain := htmlcharset.DetermineEncoding(body, contentType)
-	wide := strings.HasPrefix(name, "utf-16")
-	switch {
-	case wide && certain:
-	case name == "replacement":
+	_, name, certain := htmlcharset.DetermineEncoding(body, contentType)
+	if name == "replacement" {
 		return "", fmt.Errorf("%w in %q", ErrEncoding, contentType)
-	case wide, name == "utf-8", name == "windows-1252" && !certain, name != "iso-2022-jp" && utf8.Valid(body):
-		text, _ := charset.Decode(bytes.TrimPrefix(body, []byte("\uFEFF")), "")
-		return text, nil
 	}
-	text, err := e.NewDecoder().Bytes(body)
-	return strings.TrimPrefix(string(text), "\uFEFF"), err
+	isUndeclared := name == "windows-1252" && !certain // the standard's default
+	if isUndeclared {
+		name = ""
+	}
+	return charset.Document(body, name), nil
 }

@@ -37,8 +37,7 @@ func (p *pen) decode(b []byte) string {
 	if !p.converts(b) {
 		return string(b)
 	}
-	text, _ := charset.Decode(b, p.charset())
-	return text
+	return charset.Document(b, p.charset())
 }
 
 // complete returns how much of b can be written without splitting a character.

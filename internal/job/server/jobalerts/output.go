@@ -122,8 +122,7 @@ func decoded(output []byte, node *futago.Node) []byte {
 	if setting == "" {
 		return output
 	}
-	text, _ := charset.Decode(output, setting)
-	return []byte(text)
+	return []byte(charset.Document(output, setting))
 }
 
 // tail returns the last lines of output as printable text.

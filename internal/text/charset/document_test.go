@@ -1,0 +1,49 @@
+package charset
+
+import (
+	"strings"
+	"testing"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/japanese"
+)
+
+func TestDocument(t *testing.T) {
+	for _, c := range []struct{ bytes, declared, want string }{
+		{"売上", "shift_jis", "売上"},
+		{"\x94\x84\x8f\xe3", "Windows-31J", "売上"},
+		{"\x94\x84\x8f\xe3", "no such set", "売上"},
+		{"\xb4\xed\xce\xf3", "gbk", "错误"},
+		{"\xbf\xc0\xb7\xf9", "euc-kr", "오류"},
+		{"\x1b$BGd>e\x1b(B", "iso-2022-jp", "売上"},
+		{"o\x00k\x00", "utf-16le", "ok"},
+		{"\xff\xfeo\x00k\x00", "shift_jis", "ok"},
+		{"\ufeffok\xff", "", "ok\ufffd"},
+		{"caf\xe9", "utf-8", "caf\ufffd"},
+		{"売上\xe5\xa3", "", "売上\ufffd"},
+	} {
+		got := Document([]byte(c.bytes), c.declared)
+		if got != c.want {
+			t.Errorf("%q as %q: got %q, want %q", c.bytes, c.declared, got, c.want)
+		}
+	}
+}
+
+func TestDocumentWithOneName(t *testing.T) {
+	const kanji = "東京 大阪支店 本社サーバ 元日 成人の日 経理部 名古屋工場 夜間バッチ 監視 福岡 山田太郎 振替休日"
+	for e, names := range map[encoding.Encoding]string{
+		japanese.ShiftJIS:   kanji + " 髙橋 ﾃｽﾄ",
+		japanese.EUCJP:      kanji,
+		charmap.Windows1252: "München Société Größe Ärzte São Málaga Genève Noël España 45°C Århus",
+	} {
+		for name := range strings.FieldsSeq(names) {
+			file := "id,name,address\r\nweb1," + name + ",10.0.0.1\r\n"
+			saved, err := e.NewEncoder().Bytes([]byte(file))
+			got := Document(saved, "")
+			if err != nil || got != file {
+				t.Errorf("%s in %s: got %q, %v", name, e, got, err)
+			}
+		}
+	}
+}
