@@ -1,12 +1,17 @@
 package store
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
+	"math/rand/v2"
+	"reflect"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 func TestAuditFindsARareUser(t *testing.T) {
@@ -39,31 +44,82 @@ func TestAuditFindsARareUser(t *testing.T) {
 	}
 }
 
-func TestNarrowedAuditLeavesOutEmptyEntries(t *testing.T) {
-	entries := [][]string{{"nodes/n1"}, {"nodes/n10"}, {"nodes/n2", "nodes/n1"}, {"nodes/n2", "monitors/m"}, {}, {"scopes/n2"}}
-	s := open(t, t.TempDir())
-	write(t, s, Applied{Index: 5, NextEvent: 1}, func(tx *Tx) (err error) {
-		for i := 0; err == nil && i < len(entries); i++ {
-			e := access.Entry{ID: uint64(i + 1), At: at(10), Detail: `"object":"nodes/n1"`}
-			for _, object := range entries[i] {
-				e.Changes = append(e.Changes, access.Change{Object: object})
-			}
-			err = putDoc(tx.c, "audit change", fmt.Sprintf("%016x", e.ID), e)
+// docsRead notes the documents whose values a reader has returned.
+type docsRead struct {
+	record.Reader
+	names []string
+}
+
+func (r *docsRead) Get(ctx context.Context, class, name string) (json.RawMessage, error) {
+	r.names = append(r.names, name)
+	return r.Reader.Get(ctx, class, name)
+}
+
+func (r *docsRead) Scan(ctx context.Context, class string, within record.Range) ([]record.Doc, error) {
+	docs, err := r.Reader.Scan(ctx, class, within)
+	for _, d := range docs {
+		if d.Value != nil {
+			r.names = append(r.names, d.Name)
 		}
-		return err
-	})
-	narrow := func(doc []byte, e *access.Entry) error {
-		err := json.Unmarshal(doc, e)
-		e.Changes = slices.DeleteFunc(e.Changes, func(c access.Change) bool { return c.Object != "nodes/n1" })
-		return err
 	}
-	page, err := access.List(t.Context(), recordReader{s}, access.Query{Narrow: narrow, From: at(5)})
-	noError(t, err)
-	var got []uint64
-	for _, e := range page.Entries {
-		got = append(got, e.ID)
+	return docs, err
+}
+
+func auditPages(t *testing.T, list func(context.Context, record.Reader, access.Query) (access.Page, error), r record.Reader, q access.Query) (all []access.Entry) {
+	t.Helper()
+	for {
+		page, err := list(t.Context(), r, q)
+		noError(t, err)
+		all = append(all, page.Entries...)
+		q.Before = page.Next
+		if page.Next == 0 {
+			return all
+		}
 	}
-	if !slices.Equal(got, []uint64{3, 1}) {
-		t.Errorf("got %v", got)
+}
+
+// While the trail grows and expires, the index finds what a full search finds, and then reads nothing else.
+func TestAuditIndexEqualsFullSearch(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	object := func() string { return fmt.Sprint("nodes/n", rng.IntN(30)) }
+	timeOf := func(id uint64) time.Time { return time.Unix(1e9+int64(id), 0).UTC() }
+	name := func(id uint64) string { return fmt.Sprintf("%016x", id) }
+	s := open(t, t.TempDir())
+	index := access.NewIndex(func(c access.Change) []string { return []string{c.Object, "also " + c.Object} })
+	var last uint64
+	for round := range uint64(12) {
+		write(t, s, Applied{Index: 5 + round, NextEvent: 1}, func(tx *Tx) error {
+			_, err := deleteDoc(tx.c, access.ChangesClass, name(round))
+			for left := rng.IntN(200); err == nil && left >= 0; left-- {
+				last += []uint64{1, 1, 1, 2, 300}[rng.IntN(5)*rng.IntN(2)]
+				e := access.Entry{ID: last, At: timeOf(last), Detail: `"changes":[{"object":"nodes/n1"}]`}
+				for range rng.IntN(4) {
+					e.Changes = append(e.Changes, access.Change{Object: object(), After: json.RawMessage(`{"changes":["é"]}`)})
+				}
+				err = putDoc(tx.c, access.ChangesClass, name(last), e)
+			}
+			return err
+		})
+		first := object()
+		q := access.Query{About: []string{first, object(), "also " + first}, Limit: 1 + rng.IntN(20), From: timeOf(rng.Uint64N(last) / 2)}
+		if round%2 == 1 {
+			q.To = timeOf(last - rng.Uint64N(last)/2)
+		}
+		var want []access.Entry
+		var wantRead []string
+		for _, e := range auditPages(t, access.List, recordReader{s}, q) {
+			e.Changes = slices.DeleteFunc(e.Changes, func(c access.Change) bool { return !slices.Contains(q.About, c.Object) })
+			if len(e.Changes) > 0 {
+				want, wantRead = append(want, e), append(wantRead, name(e.ID))
+			}
+		}
+		if got := auditPages(t, index.List, recordReader{s}, q); len(want) == 0 || !reflect.DeepEqual(got, want) {
+			t.Fatalf("round %d:\n got %+v\nwant %+v", round, got, want)
+		}
+		counted := &docsRead{Reader: recordReader{s}}
+		auditPages(t, index.List, counted, q)
+		if q.To.IsZero() && !slices.Equal(counted.names, wantRead) { // the search for a period's end reads a few others
+			t.Errorf("round %d read %q, want %q", round, counted.names, wantRead)
+		}
 	}
 }

@@ -76,16 +76,18 @@ type Query struct {
 
 	From time.Time `query:"from"`
 	To   time.Time `query:"to" doc:"Exclusive."`
-	// Narrow, if set, decodes a stored entry with only the changes of interest. An entry without any is left out.
-	// It is for the timeline.
-	Narrow func(doc []byte, e *Entry) error
+	// About has the subjects for [Index.List]. It is for timelines and situations.
+	About []string
+}
+
+func (q Query) limit() int { return cmp.Or(q.Limit, 100) }
+
+func (q Query) covers(at time.Time) bool {
+	return !at.Before(q.From) && (q.To.IsZero() || at.Before(q.To))
 }
 
 func (q Query) selects(e *Entry) bool {
-	if e.At.Before(q.From) || !q.To.IsZero() && !e.At.Before(q.To) {
-		return false
-	}
-	if q.Narrow != nil && len(e.Changes) == 0 {
+	if !q.covers(e.At) {
 		return false
 	}
 	return cmp.Or(q.Who, e.Who) == e.Who && cmp.Or(q.Outcome, e.Outcome) == e.Outcome && (strings.Contains(e.Request, q.Object) ||
@@ -116,22 +118,23 @@ func (q Query) newest(ctx context.Context, r record.Reader, within record.Range)
 	slices.SortFunc(docs, func(a, b record.Doc) int { return cmp.Compare(b.Name, a.Name) })
 	list := make([]Entry, min(len(docs), within.Limit))
 	for i := 0; err == nil && i < len(list); i++ {
-		err = q.decode(docs[i].Value, &list[i])
+		err = json.Unmarshal(docs[i].Value, &list[i])
 	}
 	return list, cmp.Or(err, failure)
 }
 
-// decode reads a stored entry.
-func (q Query) decode(doc []byte, e *Entry) error {
-	if q.Narrow != nil {
-		return q.Narrow(doc, e)
+// step returns how many entries are read at once. Without a filter, one more than the page lacks shows whether another page follows.
+func (q Query) step(lacking int) int {
+	if q.Who != "" || q.Object != "" || q.Outcome != "" || !q.From.IsZero() || !q.To.IsZero() {
+		return scanStep
 	}
-	return json.Unmarshal(doc, e)
+	return min(lacking+1, scanStep)
 }
 
 // start returns the cursor from which a query is searched.
 func (q Query) start(ctx context.Context, r record.Reader) (uint64, error) {
-	if q.Before != 0 || q.To.IsZero() {
+	nothingToSkip := q.To.IsZero() || q.To.After(time.Now())
+	if q.Before != 0 || nothingToSkip {
 		return q.Before, nil
 	}
 	return record.SkipAfter(q.To, func(below uint64) (uint64, time.Time, error) {
@@ -150,15 +153,8 @@ func List(ctx context.Context, r record.Reader, q Query) (Page, error) {
 		return Page{}, err
 	}
 	page := Page{Entries: []Entry{}, Next: before}
-	scanned := 0
-	if narrow := q.Narrow; narrow != nil { // what it leaves out was read too
-		q.Narrow = func(doc []byte, e *Entry) error {
-			scanned += len(doc)
-			return narrow(doc, e)
-		}
-	}
-	for scanned < maxScanBytes {
-		within := record.Range{Descending: true, Limit: scanStep}
+	for scanned := 0; scanned < maxScanBytes; {
+		within := record.Range{Descending: true, Limit: q.step(q.limit() - len(page.Entries))}
 		if page.Next > 0 {
 			within.Before = docName(page.Next)
 		}
@@ -171,13 +167,11 @@ func List(ctx context.Context, r record.Reader, q Query) (Page, error) {
 			return Page{Entries: page.Entries}, nil
 		}
 		for _, e := range all {
-			if len(page.Entries) == cmp.Or(q.Limit, 100) {
+			if len(page.Entries) == q.limit() {
 				return page, nil
 			}
 			page.Next = e.ID
-			if q.Narrow == nil {
-				scanned += e.size()
-			}
+			scanned += e.size()
 			if q.selects(&e) {
 				page.Entries = append(page.Entries, e)
 			}

@@ -119,7 +119,11 @@ func Attribute(ctx context.Context, from Source, conditions []Condition) error {
 		if id, ofUses := strings.CutPrefix(c.Object, PausedUses); ofUses {
 			object, node = string(Monitors)+"/", futago.FacilityID(id)
 		}
-		page, err := from.Audit(ctx, access.Query{Object: object, Limit: searchedChanges})
+		subject := object
+		if node != "" {
+			subject = timeline.PlaceSubject(node)
+		}
+		page, err := from.Audit(ctx, access.Query{About: []string{subject}, Object: object, Limit: searchedChanges})
 		if err != nil {
 			return err
 		}

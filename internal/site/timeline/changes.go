@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/access/sso"
@@ -96,12 +97,16 @@ func requestEntry(parts []Entry) Entry {
 // KindOf returns the kind of a change's object, or nil, and the object's name.
 func KindOf(c access.Change) (k resource.Kind, name string) {
 	plural, name, _ := strings.Cut(c.Object, "/")
-	i := slices.IndexFunc(kinds.All, func(k resource.Kind) bool { return k.Describe().Plural == plural })
-	if i < 0 {
-		return nil, name
-	}
-	return kinds.All[i], name
+	return kindsByPlural()[plural], name
 }
+
+var kindsByPlural = sync.OnceValue(func() map[string]resource.Kind {
+	byPlural := map[string]resource.Kind{}
+	for _, k := range slices.Backward(kinds.All) {
+		byPlural[k.Describe().Plural] = k
+	}
+	return byPlural
+})
 
 // aside are the kinds that affect no check, alert, notification or job of a node. An object of
 // them concerns only the nodes that it names.

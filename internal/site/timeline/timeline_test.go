@@ -3,7 +3,6 @@ package timeline
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -102,11 +101,10 @@ func withAudit(s Source, newestFirst ...access.Entry) Source {
 	s.Shown = func(c access.Change) (access.Change, bool) { return c, true }
 	s.Audit = func(_ context.Context, q access.Query) (page access.Page, _ error) {
 		for i, e := range newestFirst {
-			if q.Narrow != nil {
-				doc, err := json.Marshal(e)
-				if err := errors.Join(err, q.Narrow(doc, &e)); err != nil {
-					return page, err
-				}
+			if q.About != nil {
+				e.Changes = slices.DeleteFunc(slices.Clone(e.Changes), func(c access.Change) bool {
+					return !slices.ContainsFunc(SubjectsOf(c), func(subject string) bool { return slices.Contains(q.About, subject) })
+				})
 			}
 			if uint64(i) >= q.Before && !e.At.Before(q.From) && (q.To.IsZero() || e.At.Before(q.To)) && (q.Who == "" || q.Who == e.Who) {
 				page.Entries, page.Next = append(page.Entries, e), uint64(i+1)

@@ -21,7 +21,11 @@ func (s Service) AuditTrail(ctx context.Context, q access.Query) (access.Page, e
 		return access.Page{}, err
 	}
 	s.FlushTrail(ctx)
-	page, err := access.List(ctx, replica.Records(), q)
+	list := access.List
+	if q.About != nil {
+		list = auditIndexOf(replica).List
+	}
+	page, err := list(ctx, replica.Records(), q)
 	maskAudit(page.Entries)
 	return page, err
 }
