@@ -18,23 +18,38 @@ type auditBody struct {
 	From, To string
 	// Single says that the page has one entry, with all its changes.
 	Single bool
+	// Opened is the change of that entry whose diff the list has asked for.
+	Opened *audit.Change
+}
+
+// listedChange is a change with its position in its entry.
+type listedChange struct {
+	audit.Change
+	Position int
 }
 
 // listedChanges is up to how many changes of an entry the list shows. A larger entry has a page of its own.
 const listedChanges = 10
 
 // Listed returns the changes of an entry that the page shows: all, or else the few that were searched for.
-func (b auditBody) Listed(e audit.Entry) []audit.Change {
-	if b.Single || len(e.Changes) <= listedChanges {
-		return e.Changes
-	}
-	var found []audit.Change
-	for _, c := range e.Changes {
-		if b.Query.Object != "" && strings.Contains(c.Object, b.Query.Object) && len(found) < listedChanges {
-			found = append(found, c)
+func (b auditBody) Listed(e audit.Entry) (listed []listedChange) {
+	showsAll := b.Single || len(e.Changes) <= listedChanges
+	for i, c := range e.Changes {
+		if showsAll || b.Query.Object != "" && strings.Contains(c.Object, b.Query.Object) && len(listed) < listedChanges {
+			listed = append(listed, listedChange{c, i})
 		}
 	}
-	return found
+	return listed
+}
+
+// changeAt returns a change of the page's single entry, unless that has expired.
+func (b auditBody) changeAt(position string) (*audit.Change, error) {
+	i, err := strconv.Atoi(position)
+	hasEntry := b.Single && len(b.Entries) == 1 && b.Entries[0].ID+1 == b.Query.Before
+	if err != nil || !hasEntry || i < 0 || i >= len(b.Entries[0].Changes) {
+		return nil, futago.Errorf(futago.CodeNotFound, "the audit trail has no such change")
+	}
+	return &b.Entries[0].Changes[i], nil
 }
 
 func (c *console) auditPage(w http.ResponseWriter, r *http.Request, who Caller) (err error) {
@@ -55,6 +70,11 @@ func (c *console) auditPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	}
 	if b.Page, err = reader.AuditTrail(r.Context(), b.Query); err != nil {
 		return err
+	}
+	if form.Has("change") {
+		if b.Opened, err = b.changeAt(form.Get("change")); err != nil {
+			return err
+		}
 	}
 	if b.Next != 0 && !b.Single {
 		form.Set("before", fmt.Sprint(b.Next))

@@ -47,7 +47,17 @@ func TestAuditTrail(t *testing.T) {
 			}
 		}
 	}
-	if page := admin.await("/audit?object=nodes/n", "windows"); strings.Contains(page, "<script>") || strings.Contains(page, "alice") {
-		t.Errorf("got %s", page)
+	list := admin.await("/audit?object=nodes/n", "nodes/n")
+	diff := regexp.MustCompile(`data-load="(/audit\?entry=\d+)&amp;change=0"`).FindStringSubmatch(list)
+	if diff == nil || strings.Contains(list, `class="diff"`) || strings.Contains(list, "alice") {
+		t.Fatalf("got %s", list)
 	}
+	opened, _ := admin.do(200, "GET", diff[1]+"&change=0", "", "Futago-Part", "load")
+	single, _ := admin.do(200, "GET", diff[1], "")
+	if !strings.HasPrefix(opened, "<pre") || !strings.Contains(opened, "windows") || strings.Contains(opened, "<script>") || !strings.Contains(single, opened) {
+		t.Errorf("got %s, and as a page %s", opened, single)
+	}
+	admin.do(404, "GET", diff[1]+"&change=1", "", "Futago-Part", "load")
+	admin.do(404, "GET", "/audit?entry=99999&change=0", "", "Futago-Part", "load")
+	viewer.do(403, "GET", diff[1]+"&change=0", "", "Futago-Part", "load")
 }
