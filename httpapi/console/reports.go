@@ -224,16 +224,6 @@ func (c *console) availabilityPage(w http.ResponseWriter, r *http.Request, who C
 	return c.show(w, r, "availability", page{Title: "Availability", Nav: "/reports", Caller: who, Status: status, Body: b})
 }
 
-// availabilityPart is the strip of one monitor or node.
-func (c *console) availabilityPart(w http.ResponseWriter, r *http.Request, _ Caller) error {
-	b, err := c.availability(r, report.ByMonitor)
-	if _, err = b.refuse(r, err); err != nil {
-		return err
-	}
-	c.write(w, http.StatusOK, templatesOf("availability"), "availability-strip", b)
-	return nil
-}
-
 type jobReportBody struct {
 	reportForm
 	T   *table[report.UnitRow]

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,6 +20,7 @@ func TestSituationsInTheAPIAndOnWalls(t *testing.T) {
 	admin.checkPausedMonitor()
 	admin.checkSituationsOnDisplays()
 	admin.checkReportOfSeveralNodes()
+	admin.checkStripsOfAList()
 	admin.checkSituationIsReadOnly()
 }
 
@@ -66,6 +69,28 @@ func (r remote) checkReportOfSeveralNodes() {
 	}
 	r.shows("/reports?period=24h&on=spare,+ours-scope", []string{link("spare"), link("ours-host")}, []string{"theirs-host"})
 	r.do(404, "GET", "/reports?on=spare,missing", "")
+}
+
+// checkStripsOfAList gets one element for each name, in the order of the request.
+func (r remote) checkStripsOfAList() {
+	r.shows("/monitors", []string{`data-load="/part/availability" data-item="monitor=every"`}, nil)
+	element := regexp.MustCompile(`<a class="uptime" href="/reports\?(\w+=[\w-]+).*?</a>|<span class="sub">No data</span>`)
+	for query, want := range map[string][]string{
+		"monitor=idle&monitor=every&monitor=gone": {"", "monitor=every", ""},
+		"monitor=gone": {""},
+		"period=24h&on=theirs-host&on=gone&on=spare": {"on=theirs-host", "", "on=spare"},
+		"on=gone": {""},
+	} {
+		reply, _ := r.do(200, "GET", "/part/availability?"+query, "")
+		var got []string
+		for _, m := range element.FindAllStringSubmatch(reply, -1) {
+			got = append(got, m[1])
+		}
+		if !slices.Equal(got, want) || element.ReplaceAllString(reply, "") != "" {
+			r.s.t.Errorf("%s: got %s, want %q", query, reply, want)
+		}
+	}
+	r.do(422, "GET", "/part/availability?"+strings.Repeat("monitor=every&", 101), "")
 }
 
 // checkSituationIsReadOnly writes each kind back as it was read.

@@ -74,20 +74,34 @@
   }
 
   // An element with data-load is filled when it first becomes visible, one request at a time.
+  // Those with data-item share one request: it has each item in its query, and the reply has one element for each.
   let loading = Promise.resolve();
-  async function load(e) {
-    const r = await fetch(e.dataset.load, { headers: { "Futago-Part": "load" }, signal: AbortSignal.timeout(30000) });
+  async function load(targets) {
+    const url = new URL(targets[0].dataset.load, location.href),
+      items = targets.flatMap((e) => e.dataset.item ?? []);
+    for (const item of items) url.searchParams.append(...item.split("="));
+    const r = await fetch(url, { headers: { "Futago-Part": "load" }, signal: AbortSignal.timeout(30000) });
     if (!r.ok) throw new Error(r.statusText);
-    e.innerHTML = await r.text();
-    ui.localTimes(e);
+    const reply = document.createElement("div");
+    reply.innerHTML = await r.text();
+    ui.localTimes(reply);
+    if (items.length) for (const e of targets) e.replaceChildren(reply.firstElementChild);
+    else targets[0].replaceChildren(...reply.childNodes);
+  }
+  function loadedWith(target) {
+    if (!target.dataset.item) return [target];
+    const all = [...document.querySelectorAll("[data-item]")];
+    return all.filter((e) => e.dataset.load === target.dataset.load && !e.requested);
   }
   const visibility = new IntersectionObserver((entries) => {
-    for (const { target } of entries.filter((e) => e.isIntersecting && !e.target.requested)) {
-      target.requested = true;
+    for (const { target, isIntersecting } of entries) {
+      if (!isIntersecting || target.requested || !target.isConnected) continue;
+      const targets = loadedWith(target);
+      for (const e of targets) e.requested = true;
       loading = loading
-        .then(() => load(target))
+        .then(() => load(targets))
         .catch(() => {
-          target.textContent = t("not available");
+          for (const e of targets) e.textContent = t("not available");
         });
     }
   });

@@ -21,7 +21,7 @@ func (s Source) SeriesOf(ctx context.Context, node futago.FacilityID, since time
 	err = s.DB.Series(ctx, samples.Filter{Node: node, Own: true, Since: since.UnixMilli()/Day - 1}, func(series samples.Series) error {
 		list = append(list, series)
 		if len(list) > maxQuerySeries {
-			return errTooManySeries
+			return ErrTooManySeries
 		}
 		return nil
 	})

@@ -74,7 +74,7 @@ func (l *listing) add(entry string) error {
 	case len(l.found) >= l.limit:
 		return errListed
 	case len(l.found) > maxQuerySeries:
-		return errTooManySeries
+		return ErrTooManySeries
 	}
 	return l.raise(labelCopies * float64(l.size)) // the other copies are garbage, which the collector may be slow to free
 }

@@ -38,7 +38,8 @@ const (
 var (
 	promQL = sync.OnceValue(func() parser.Parser { return parser.NewParser(parser.Options{}) })
 
-	errTooManySeries = errMoreSeriesThan(maxQuerySeries)
+	// ErrTooManySeries refuses a selection that is too large for a list or graph.
+	ErrTooManySeries = errMoreSeriesThan(maxQuerySeries)
 )
 
 func errMoreSeriesThan(limit int) error {

@@ -33,22 +33,25 @@ func (s Source) CheckFacility(places ...futago.FacilityID) error {
 	return nil
 }
 
-// Select returns the visible series that pass a filter, in no particular order. The list may take
+// Select returns the visible series of some filters that do not overlap, in no particular order. The list may take
 // an eighth of the memory of all queries, because the manager admits fewer callers than that at once.
-func (s Source) Select(ctx context.Context, f samples.Filter) (list []samples.Series, err error) {
+func (s Source) Select(ctx context.Context, filters ...samples.Filter) (list []samples.Series, err error) {
 	size, limit := 0, max(clientPool().limit/8, maxSelectedBytes)
-	err = s.DB.cachedSeries(ctx, f, func(series samples.Series) error {
+	add := func(series samples.Series) error {
 		if s.sees(series.Node) {
 			list = appendDoubling(list, series)
 			size += rowBytes(&series)
 		}
 		if len(list) > maxQuerySeries {
-			return errTooManySeries
+			return ErrTooManySeries
 		}
 		if int64(size) > limit {
 			return errTooLarge(limit)
 		}
 		return nil
-	})
+	}
+	for i := 0; err == nil && i < len(filters); i++ {
+		err = s.DB.cachedSeries(ctx, filters[i], add)
+	}
 	return list, err
 }

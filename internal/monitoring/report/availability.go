@@ -45,6 +45,35 @@ type Query struct {
 	Until time.Time
 	// Also are further nodes and scopes besides On. It is for the console.
 	Also []futago.FacilityID
+	// AlsoMonitors are further monitors besides Monitor. It is for the console.
+	AlsoMonitors []string
+}
+
+// monitors returns those to which the query is limited, if any.
+func (q *Query) monitors() []string {
+	if q.Monitor == "" {
+		return nil
+	}
+	return append([]string{q.Monitor}, q.AlsoMonitors...)
+}
+
+// onlyNodes returns the places if they are a few nodes, and no scope is among them.
+func (q *Query) onlyNodes(x *node.Index) []futago.FacilityID {
+	places := q.places()
+	isOther := func(id futago.FacilityID) bool {
+		_, isNode := x.Node(id)
+		return !isNode
+	}
+	if len(places) > maxSelected || slices.ContainsFunc(places, isOther) {
+		return nil
+	}
+	return distinct(places)
+}
+
+// distinct sorts a list in place, and leaves out its repetitions.
+func distinct[T cmp.Ordered](list []T) []T {
+	slices.Sort(list)
+	return slices.Compact(list)
 }
 
 // places returns the nodes and scopes to which the query is limited, if any.
@@ -145,7 +174,7 @@ func (b *builder) visible(id futago.FacilityID) bool {
 	return b.source.Visible == nil || b.source.Visible(id)
 }
 
-// load reads the past, and returns the report's nodes and series. For one monitor or node, it reads only what belongs to that.
+// load reads the past, and returns the report's nodes and series. For some monitors or nodes, it reads only what belongs to those.
 func (b *builder) load(ctx context.Context) (within timeseries.Source, series []samples.Series, err error) {
 	r := b.source.DB.Records
 	within = b.source.Within(b.places()...)
@@ -155,8 +184,7 @@ func (b *builder) load(ctx context.Context) (within timeseries.Source, series []
 			return within, nil, err
 		}
 	}
-	_, isNode := within.Nodes.Node(b.On)
-	if isOfOne := b.Monitor != "" || isNode && len(b.Also) == 0; isOfOne && !b.PastMembers {
+	if isOfFew := b.Monitor != "" || b.onlyNodes(within.Nodes) != nil; isOfFew && !b.PastMembers {
 		today, err = objectsOf(ctx, r, within.Nodes, b.Query, series)
 	} else {
 		today, err = allObjects(ctx, r)
@@ -259,21 +287,30 @@ type check struct {
 // configured returns what should have results, so that a check that fell silent shows as no data.
 func (b *builder) configured(within timeseries.Source) map[futago.FacilityID]checks {
 	nodes := map[futago.FacilityID]checks{}
-	for _, id := range within.Nodes.Nodes(futago.ScopeAll) {
-		if b.Monitor == "" && within.Visible(id) {
+	few, named := b.onlyNodes(within.Nodes), b.monitors()
+	candidates := few
+	if few == nil && named == nil {
+		candidates = within.Nodes.Nodes(futago.ScopeAll)
+	}
+	for _, id := range candidates {
+		if named == nil && within.Visible(id) {
 			nodes[id] = make(checks, 0, min(len(b.past.monitors), 4))
 		}
 	}
+	membersOf := within.Nodes.Members
+	if few != nil {
+		membersOf = membersAmong(within.Nodes, few)
+	}
 	for i := range b.past.monitors {
 		m := &b.past.monitors[i]
-		if b.Monitor != m.Name && (b.Monitor != "" || m.Disabled) {
+		if !slices.Contains(named, m.Name) && (named != nil || m.Disabled) {
 			continue
 		}
 		if b.past.monitorNode(within.Nodes, m.Name) != "" {
 			continue // only its results say which nodes it checks
 		}
 		policy := monitoring.NewPolicy(m)
-		for _, n := range within.Nodes.Members(m.On) {
+		for _, n := range membersOf(m.On) {
 			if n.Unmanaged || !within.Visible(n.ID) {
 				continue
 			}
@@ -285,6 +322,17 @@ func (b *builder) configured(within timeseries.Source) map[futago.FacilityID]che
 		}
 	}
 	return nodes
+}
+
+// membersAmong returns a [node.Index.Members] that knows only some nodes.
+func membersAmong(x *node.Index, nodes []futago.FacilityID) func(futago.FacilityID) []*futago.Node {
+	members := map[futago.FacilityID][]*futago.Node{}
+	for _, id := range nodes {
+		for _, place := range x.Places(id) {
+			members[place] = append(members[place], x.Members(id)...)
+		}
+	}
+	return func(place futago.FacilityID) []*futago.Node { return members[place] }
 }
 
 // complete extends a check's stored outcome to the end of the period. It returns the time from the

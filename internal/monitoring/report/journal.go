@@ -115,7 +115,7 @@ const journalPage = 50
 
 // interest says which paces a report reads from the journal. The zero value has all.
 type interest struct {
-	// monitors, if set, are the only ones.
+	// monitors, if set, are the only ones, sorted.
 	monitors []string
 	// node, if set, is the only one whose own interval and pause are read.
 	node futago.FacilityID
@@ -137,7 +137,7 @@ func (in interest) decode(doc []byte) (entry replaced, err error) {
 			continue
 		}
 		for name, old := range value.ForEach {
-			if slices.Contains(in.monitors, name.Str) {
+			if _, wanted := slices.BinarySearch(in.monitors, name.Str); wanted {
 				p, failure := in.decodePace(old)
 				entry.Monitors[strings.Clone(name.Str)], err = p, errors.Join(err, failure)
 			}

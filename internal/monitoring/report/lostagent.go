@@ -14,17 +14,25 @@ var agentSeries = samples.Filter{Name: monitoring.UpType + "_" + monitoring.Agen
 
 // selectSeries returns the results that the query is about.
 func (b *builder) selectSeries(ctx context.Context, within timeseries.Source) ([]samples.Series, error) {
-	checks, agents := upSeries(b.Monitor), agentSeries
-	_, single := within.Nodes.Node(b.On)
-	if single && len(b.Also) == 0 {
-		checks.Node, agents.Node = b.On, b.On
+	wanted := []samples.Filter{upSeries(""), agentSeries}
+	if b.Monitor != "" {
+		wanted = nil
+		for _, name := range distinct(b.monitors()) {
+			wanted = append(wanted, upSeries(name))
+		}
 	}
-	series, err := within.Select(ctx, checks)
-	if err != nil || b.Monitor != "" {
-		return series, err
+	nodes := b.onlyNodes(within.Nodes)
+	if nodes == nil {
+		return within.Select(ctx, wanted...)
 	}
-	lost, err := within.Select(ctx, agents)
-	return append(series, lost...), err
+	var ofNodes []samples.Filter
+	for _, f := range wanted {
+		for _, id := range nodes {
+			f.Node = id
+			ofNodes = append(ofNodes, f)
+		}
+	}
+	return within.Select(ctx, ofNodes...)
 }
 
 // whileUnanswered adds a lost agent to the states of its node. The node is down for as long as

@@ -84,14 +84,18 @@ func allObjects(ctx context.Context, r record.Reader) (objects, error) {
 // maxSelected is up to how many nodes a report selects the silences. Beyond that it reads all.
 const maxSelected = 200
 
-// objectsOf returns those of the report of one monitor or one node, which has found some series.
+// objectsOf returns those of the report of some monitors or nodes, which has found some series.
 func objectsOf(ctx context.Context, r record.Reader, x *node.Index, q Query, series []samples.Series) (o objects, err error) {
-	names, nodes := []string{q.Monitor}, []futago.FacilityID{q.On}
+	names, nodes := append([]string{q.Monitor}, q.AlsoMonitors...), q.places()
 	for _, s := range series {
 		names, nodes = append(names, s.Monitor), append(nodes, s.Node)
 	}
 	if q.Monitor == "" {
-		configured, err := r.Scan(ctx, monitoring.Monitors.Class, resource.On(monitoring.Monitors, x.Places(q.On)...))
+		var places []futago.FacilityID
+		for _, id := range q.places() {
+			places = append(places, x.Places(id)...)
+		}
+		configured, err := r.Scan(ctx, monitoring.Monitors.Class, resource.On(monitoring.Monitors, distinct(places)...))
 		if err != nil {
 			return o, err
 		}
@@ -114,7 +118,7 @@ func objectsOf(ctx context.Context, r record.Reader, x *node.Index, q Query, ser
 		}
 	}
 	var within record.Range
-	if len(nodes) <= maxSelected {
+	if nodes = distinct(nodes); len(nodes) <= maxSelected {
 		places := []futago.FacilityID{futago.ScopeAll}
 		for _, id := range nodes {
 			places = append(places, x.Places(id)...)

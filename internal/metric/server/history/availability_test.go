@@ -77,6 +77,9 @@ func TestAvailabilityOfNodesScopesAndMonitors(t *testing.T) {
 	r.expectMinutes(r.site(), report.Query{By: "check"}, "a-web 95/25/0/0, a-ping 110/10/0/0, b-ping 60/0/0/60")
 	r.expectMinutes(r.site(), report.Query{By: "scope"}, "WEB 75/15/0/30")
 	r.expectMinutes(r.site(), report.Query{By: "monitor", Monitor: "-ping"}, "-ping 85/5/0/30")
+	r.expectMinutes(r.site(), report.Query{By: "monitor", Monitor: "-web", AlsoMonitors: []string{"-ping", "gone", "-web"}}, "-web 95/25/0/0, -ping 85/5/0/30")
+	r.expectMinutes(r.site(), report.Query{By: "monitor", Monitor: "gone", AlsoMonitors: []string{"-ping"}}, "-ping 85/5/0/30")
+	r.expectMinutes(r.site(), report.Query{On: "b", Also: []futago.FacilityID{"a", "idle", "b"}}, "a 90/30/0/0, b 60/0/0/60")
 	a := r.expectMinutes(r.site(), report.Query{}, "a 90/30/0/0, b 60/0/0/60")
 	if b := a.Rows[1]; *b.Available != 50 || *b.WhenMeasured != 100 || a.LeftOut != (report.LeftOut{Nodes: 1, Checks: 1}) || b.Timeline[11] != "up" || b.Timeline[12] != "none" {
 		t.Errorf("time without data: %+v, %+v", b, a.LeftOut)
