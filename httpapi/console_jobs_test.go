@@ -315,6 +315,18 @@ func TestConsole_Unit(t *testing.T) {
 }
 
 // TestConsole_SecretAnswer: a secret that is filled in comes into no address and no page.
+func TestConsole_UnitReadsItsTriggersOnce(t *testing.T) {
+	s := newServer(t)
+	s.fake.jobs.units = []futago.JobUnit{askingUnit("x")}
+	for n := range 6 {
+		s.fake.triggers = append(s.fake.triggers, futago.Trigger{Name: fmt.Sprint("t", n), Disabled: n == 5, Start: futago.JobStart{Unit: "nightly"}})
+	}
+	wantContains(t, s.page(t, "/jobs/nightly"), `data-is="partly paused"`, `data-is="paused"`)
+	if s.fake.triggerReads != 1 {
+		t.Errorf("the page read its triggers %d times", s.fake.triggerReads)
+	}
+}
+
 func TestConsole_SecretAnswer(t *testing.T) {
 	s := newServer(t)
 	play(s.fake, "why")

@@ -35,38 +35,39 @@ var at = time.Date(2026, 11, 22, 3, 0, 0, 0, time.UTC)
 type fake struct {
 	servicetest.Empty
 
-	mu        sync.Mutex
-	member    futago.MemberID
-	leader    futago.MemberID
-	register  string
-	replays   []futago.Replay
-	agents    []futago.AgentStatus
-	part      string // of a file that came last
-	putting   int    // parts of files at this moment
-	together  int    // the most of them
-	runs      []futago.Run
-	lastRuns  futago.RunQuery
-	jobs      fakeJobs
-	triggers  []futago.Trigger
-	groups    fakeGroups
-	plan      [2]time.Time // that was asked for
-	events    []futago.Event
-	users     map[string]futago.User
-	tokens    map[string]futago.Token
-	settings  futago.IntakeSettings
-	calendars map[string]futago.Calendar
-	nodes     futago.Repository
-	rules     futago.Registration
-	status    futago.ClusterStatus
-	switches  []futago.Switch // newest first
-	forecast  futago.Forecast
-	forced    bool // the last maintenance
-	done      map[command.ID]bool
-	actors    []service.Actor
-	verified  int
-	subs      int           // subscriptions that were made
-	changed   chan struct{} // closed by a change
-	stopped   chan struct{} // closed when the manager ends
+	mu           sync.Mutex
+	member       futago.MemberID
+	leader       futago.MemberID
+	register     string
+	replays      []futago.Replay
+	agents       []futago.AgentStatus
+	part         string // of a file that came last
+	putting      int    // parts of files at this moment
+	together     int    // the most of them
+	runs         []futago.Run
+	lastRuns     futago.RunQuery
+	jobs         fakeJobs
+	triggers     []futago.Trigger
+	triggerReads int
+	groups       fakeGroups
+	plan         [2]time.Time // that was asked for
+	events       []futago.Event
+	users        map[string]futago.User
+	tokens       map[string]futago.Token
+	settings     futago.IntakeSettings
+	calendars    map[string]futago.Calendar
+	nodes        futago.Repository
+	rules        futago.Registration
+	status       futago.ClusterStatus
+	switches     []futago.Switch // newest first
+	forecast     futago.Forecast
+	forced       bool // the last maintenance
+	done         map[command.ID]bool
+	actors       []service.Actor
+	verified     int
+	subs         int           // subscriptions that were made
+	changed      chan struct{} // closed by a change
+	stopped      chan struct{} // closed when the manager ends
 
 	readErr   error // of every read of events, agents and sessions
 	verifyErr error

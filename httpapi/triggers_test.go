@@ -18,6 +18,7 @@ import (
 func (f *fake) Triggers(context.Context, record.Range) (list []futago.TriggerStatus, _ error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.triggerReads++
 	for _, t := range f.triggers {
 		list = append(list, futago.TriggerStatus{Trigger: t, Next: at, Session: "s1"})
 	}

@@ -168,6 +168,8 @@ type page struct {
 	nodes func() (*node.Index, error)
 	// situations is nil on a page that shows none.
 	situations *pageSituations
+	// unitTriggers are all those of the one job unit that the page is about.
+	unitTriggers []futago.TriggerStatus
 }
 
 // Operates says that the reader may operate jobs and alerts.
@@ -292,6 +294,7 @@ func (c *console) addReaders(p *page, r *http.Request) {
 	ctx := r.Context()
 	p.nodes = sync.OnceValues(func() (*node.Index, error) { return c.o.Services.Nodes.Repository(ctx) })
 	p.situations = c.situationsFor(r)
+	p.situations.useTriggers(p.unitTriggers)
 }
 
 // partHeader names the part of a page that the script wants.

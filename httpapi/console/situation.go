@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/situation"
 )
 
@@ -31,7 +32,10 @@ const readSingly = 4
 type pageSituations struct {
 	// single has those readings, and readOne makes one. It is nil for a live update, which shares its reading.
 	single  map[situation.Kind]map[string]func() (*situation.Site, error)
-	readOne func(situation.Kind, string) (*situation.Site, error)
+	readOne func(kind situation.Kind, names ...string) (*situation.Site, error)
+
+	// triggers, if set, are all that the page's single readings can need.
+	triggers []futago.TriggerStatus
 
 	sites     map[situation.Kind]func() (*situation.Site, error)
 	attribute func([]situation.Condition) error
@@ -51,12 +55,30 @@ func (c *console) situationsFor(r *http.Request) *pageSituations {
 	s.attribute = func(list []situation.Condition) error { return situation.Attribute(ctx, c.o.Situations(ctx), list) }
 	if whole {
 		s.single = map[situation.Kind]map[string]func() (*situation.Site, error){}
-		s.readOne = func(kind situation.Kind, name string) (*situation.Site, error) {
+		s.readOne = func(kind situation.Kind, names ...string) (*situation.Site, error) {
 			c.situations[kind].expire() // no live update may be older than the page
-			return situation.Read(ctx, c.o.Situations(ctx), kind, name)
+			from := c.o.Situations(ctx)
+			if from.Triggers != nil && s.triggers != nil {
+				from.Triggers = func(context.Context, record.Range) ([]futago.TriggerStatus, error) { return s.triggers, nil }
+			}
+			return situation.Read(ctx, from, kind, names...)
 		}
 	}
 	return s
+}
+
+// useTriggers gives a unit's page the triggers that it has read, so that each is compiled once. They share one reading.
+func (s *pageSituations) useTriggers(list []futago.TriggerStatus) {
+	if s.readOne == nil || len(list) == 0 {
+		return
+	}
+	names := make([]string, len(list))
+	read := sync.OnceValues(func() (*situation.Site, error) { return s.readOne(situation.Triggers, names...) })
+	s.triggers, s.single[situation.Triggers] = list, map[string]func() (*situation.Site, error){}
+	for i := range list {
+		names[i] = list[i].Name
+		s.single[situation.Triggers][names[i]] = read
+	}
 }
 
 // siteOf returns a reading that has an object.

@@ -131,7 +131,7 @@ func (c *console) unitPage(w http.ResponseWriter, r *http.Request, who Caller) e
 	if err != nil {
 		b.NoPlan = asError(err)
 	}
-	return c.show(w, r, "unit", page{Name: string(b.ID), Nav: "/jobs", Caller: who, Body: b})
+	return c.show(w, r, "unit", page{Name: string(b.ID), Nav: "/jobs", Caller: who, Body: b, unitTriggers: b.Triggers})
 }
 
 // plan returns what a start would do at a time. That of a business day is its dry run, which knows the day's time.
@@ -229,7 +229,7 @@ func (c *console) start(w http.ResponseWriter, r *http.Request, who Caller) erro
 			return e
 		}
 		b.Refused = asError(err)
-		return c.show(w, r, "unit", page{Name: string(id), Nav: "/jobs", Caller: who, Status: http.StatusUnprocessableEntity, Body: b})
+		return c.show(w, r, "unit", page{Name: string(id), Nav: "/jobs", Caller: who, Status: http.StatusUnprocessableEntity, Body: b, unitTriggers: b.Triggers})
 	}
 	if err != nil {
 		return err

@@ -56,7 +56,8 @@ func (l *listing) findLive(ctx context.Context) error {
 		t := e.traits.Value()
 		head.ID, head.Priority = e.id, t.priority
 		node := futago.FacilityID(t.node)
-		if l.query.hasStatus() && head.Open() && head.Priority.Rank() > l.worst[node].Rank() {
+		wantsStatus := l.query.hasStatus() && (!l.query.OwnStatus || t.node == l.query.On)
+		if wantsStatus && head.Open() && head.Priority.Rank() > l.worst[node].Rank() {
 			l.worst[node] = head.Priority
 		}
 		onEarlierPage := l.query.Cursor > 0 && head.cursor() >= l.query.Cursor
