@@ -1,16 +1,13 @@
 package checkbench
 
 import (
-	"encoding/json"
 	"fmt"
 	"html"
-	"maps"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 )
@@ -26,19 +23,42 @@ type operation struct {
 	prepare func(s *grownSite, repeat int) error
 }
 
-// filled replaces EDIT with a number that each change has for itself.
+// filled replaces EDIT with a number that each change has for itself, and SESSION with the site's session.
 func (s *grownSite) filled(text string) string {
-	return strings.ReplaceAll(text, "EDIT", fmt.Sprint(100+s.edits))
+	return strings.NewReplacer("EDIT", fmt.Sprint(100+s.edits), "SESSION", s.session).Replace(text)
 }
 
-var loadedPart = regexp.MustCompile(`data-load="([^"]+)"`)
+// loadedPart matches an element that the script fills. The first group says that it is within closed details.
+var loadedPart = regexp.MustCompile(`(</summary>\s*<div )?data-load="([^"]+)"(?: data-item="([^"]+)")?`)
+
+// partsOf returns what a browser requests to show all of a page that is not closed. Items share one request.
+func partsOf(page string) (paths []string) {
+	items := map[string][]string{}
+	for _, m := range loadedPart.FindAllStringSubmatch(page, -1) {
+		switch path := html.UnescapeString(m[2]); {
+		case m[1] != "":
+		case m[3] != "":
+			items[path] = append(items[path], m[3])
+		default:
+			paths = append(paths, path)
+		}
+	}
+	for path, list := range items {
+		separator := "?"
+		if strings.Contains(path, "?") {
+			separator = "&"
+		}
+		paths = append(paths, path+separator+strings.Join(list, "&"))
+	}
+	return paths
+}
 
 // reading requests a route, or a page with the parts that it loads.
 func reading(path string) operation {
 	return operation{name: "GET " + path, run: func(s *grownSite) (time.Duration, error) {
-		page, err := s.send(http.MethodGet, path, "")
-		for _, part := range loadedPart.FindAllStringSubmatch(page, -1) {
-			if _, err := s.send(http.MethodGet, html.UnescapeString(part[1]), ""); err != nil {
+		page, err := s.send(http.MethodGet, s.filled(path), "")
+		for _, part := range partsOf(page) {
+			if _, err := s.send(http.MethodGet, part, ""); err != nil {
 				return 0, err
 			}
 		}
@@ -66,12 +86,15 @@ func removing(path, body string) operation {
 }
 
 // then is a write and a read that follows it, which finds no cache of the earlier state.
-func (o operation) then(path string) operation {
-	return operation{name: o.name + ", GET " + path, writes: true, run: func(s *grownSite) (time.Duration, error) {
+func (o operation) then(path string) operation { return o.and(reading(path)) }
+
+// and is a write and another request as one row.
+func (o operation) and(next operation) operation {
+	return operation{name: o.name + ", " + next.name, writes: true, run: func(s *grownSite) (time.Duration, error) {
 		if _, err := o.run(s); err != nil {
 			return 0, err
 		}
-		return reading(path).run(s)
+		return next.run(s)
 	}}
 }
 
@@ -104,11 +127,9 @@ func applyingOneLine() operation {
 	}}
 }
 
-// operations are the commands, pages and writes, followed by each route that reads one object.
-func (s *grownSite) operations() []operation {
+// operations are the commands, pages and writes, followed by each route and page of one object.
+func operations() []operation {
 	rename := writing(http.MethodPatch, "/api/v1/nodes/n7", `{"name":"nameEDIT"}`)
-	silence := `{"name":"newEDIT","on":["n9"],"until":"` + time.Now().Add(day).Format(time.RFC3339) + `"}`
-	monitor := `{"name":"newEDIT","on":"n9","every":"1h","ping":{"host":"127.0.0.1"}}`
 	list := []operation{
 		command("export exported"), command("apply exported"), applyingOneLine(),
 		command("events --all"), command("events --all --csv"), command("node show n7"),
@@ -121,41 +142,8 @@ func (s *grownSite) operations() []operation {
 		writing(http.MethodPatch, "/api/v1/silences/q0", `{"comment":"EDIT"}`),
 		writing(http.MethodPost, "/api/v1/template-uses", `{"template":"web-site","names":["w1"],"values":{"slow_ms":"EDIT"}}`),
 		writing(http.MethodPut, "/api/v1/nodes/addedEDIT", `{"id":"addedEDIT","platform":"other"}`),
-		removing("/api/v1/silences/newEDIT", silence),
-		removing("/api/v1/monitors/newEDIT", monitor),
-		removing("/api/v1/nodes/newEDIT", `{"id":"newEDIT","platform":"other"}`),
+		reading("/monitors"), reading("/monitors?search=m1"), reading("/audit"), reading("/timeline"),
+		reading("/api/v1/nodes/n7?situation=true"), reading("/api/v1/jobs?limit=20"),
 	}
-	paths := []string{
-		"/nodes/n7", "/nodes/w1", "/monitors", "/monitors/m0", "/jobs/j0", "/alerts/1", "/audit", "/timeline",
-		"/api/v1/nodes/n7?situation=true", "/api/v1/jobs?limit=20",
-	}
-	for _, path := range append(paths, s.routesOfOneObject()...) {
-		list = append(list, reading(path))
-	}
-	return list
-}
-
-// routesOfOneObject returns the GET routes of the OpenAPI document that name one object of a kind that the site has.
-func (s *grownSite) routesOfOneObject() (list []string) {
-	var document struct {
-		Paths map[string]map[string]json.RawMessage
-	}
-	must(s.B, json.Unmarshal([]byte(s.require(http.MethodGet, "/openapi.json", "")), &document))
-	objects := map[string]string{
-		"nodes": "n7", "scopes": "s0", "monitors": "m0", "jobs": "j0", "triggers": "t0", "rules": "r0", "silences": "q0", "alerts": "1", "events": "100",
-	}
-	ofOne := regexp.MustCompile(`^/api/v1/([a-z]+)/\{\w+\}([^{]*)$`)
-	for _, pattern := range slices.Sorted(maps.Keys(document.Paths)) {
-		m := ofOne.FindStringSubmatch(pattern)
-		if m == nil || objects[m[1]] == "" || document.Paths[pattern]["get"] == nil {
-			continue
-		}
-		path := "/api/v1/" + m[1] + "/" + objects[m[1]] + m[2]
-		if _, err := s.send(http.MethodGet, path, ""); err != nil { // it needs parameters, or another type of object
-			fmt.Fprintln(os.Stdout, "not measured:", err)
-			continue
-		}
-		list = append(list, path)
-	}
-	return list
+	return append(list, operationsOfRoutes()...)
 }

@@ -61,7 +61,7 @@ func BenchmarkOneObject(b *testing.B) {
 	}
 	must(b, onEach(sites, func(_ int, s *grownSite) error { return s.measureIdle() }))
 	prices := map[string][]price{}
-	for _, o := range sites[0].operations() {
+	for _, o := range operations() {
 		if !wanted.MatchString(o.name) {
 			continue
 		}

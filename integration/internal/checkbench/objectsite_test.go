@@ -35,6 +35,8 @@ type grownSite struct {
 	idle float64
 	// edits counts the changes so far, so that each has another value.
 	edits int
+	// session is the ID of an open one.
+	session string
 }
 
 func newGrownSite(b *testing.B, nodes int, target *httptest.Server) *grownSite {
@@ -51,6 +53,7 @@ func newGrownSite(b *testing.B, nodes int, target *httptest.Server) *grownSite {
 	}
 	s.raiseAlerts()
 	s.sendEvents()
+	s.addSingleObjects()
 	s.peer.Run("./futago export exported --dir a")
 	return s
 }
