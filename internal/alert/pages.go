@@ -3,8 +3,6 @@ package alert
 import (
 	"context"
 	"iter"
-
-	"github.com/futago/futago/internal/futago"
 )
 
 // Lister returns a page of alerts, with all their labels.
@@ -14,7 +12,7 @@ type Lister func(context.Context, Query) (Page, error)
 // An alert whose priority changes meanwhile appears at most once.
 func (list Lister) Pages(ctx context.Context, q Query) iter.Seq2[Page, error] {
 	return func(yield func(Page, error) bool) {
-		q.Limit = futago.MaxPage
+		q.Limit = shortestPage
 		seen := map[uint64]bool{}
 		for {
 			page, err := list(ctx, q)
@@ -34,12 +32,17 @@ func (list Lister) Pages(ctx context.Context, q Query) iter.Seq2[Page, error] {
 	}
 }
 
+// A page takes about pageBytes once it is decoded. The first is short, because its alerts may be of the largest size.
+const (
+	pageBytes    = 3 << 20
+	shortestPage = 200
+)
+
 // nextLimit lets the pages of small alerts be longer, because each page sorts all live alerts.
 func nextLimit(page []Alert) int {
-	const pageBytes = 12 << 20
 	largest := int64(alertBytes)
 	for i := range page {
 		largest = max(largest, page[i].footprint())
 	}
-	return max(int(pageBytes/largest), futago.MaxPage)
+	return max(int(pageBytes/largest), shortestPage)
 }

@@ -101,16 +101,11 @@ func requiredLabel(filter []alert.Match) alert.Label {
 func (q *AlertQuery) WriteAlerts(ctx context.Context, w io.Writer, list alert.Lister, now time.Time) error {
 	out := bufio.NewWriterSize(w, chunkBytes)
 	_ = out.WriteByte('[') // the writer keeps its first error
-	separator := ""
+	encoder, separator := json.NewEncoder(out), ""
 	err := q.each(ctx, list, now, func(a *Alert) error {
-		doc, err := json.Marshal(a)
-		if err != nil {
-			return err
-		}
 		_, _ = out.WriteString(separator)
 		separator = ","
-		_, err = out.Write(doc)
-		return err
+		return encoder.Encode(a)
 	})
 	if err != nil {
 		return err
