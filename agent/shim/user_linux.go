@@ -39,11 +39,35 @@ func look(name string, args ...string) (string, error) {
 	return strings.TrimSpace(string(out)), err
 }
 
-// findUser looks a user up, "" for that of this process. It asks the system's own tools:
-// many users are not in /etc/passwd.
+// passwdLine returns the entry of a user, "" for that of this process. It asks the system's own tool, because
+// many users are not in /etc/passwd. That of this process usually is, and the tool costs more than a short job.
+func passwdLine(name string) (string, error) {
+	if name != "" {
+		return look("getent", "passwd", name)
+	}
+	uid := strconv.Itoa(os.Geteuid())
+	local, _ := os.ReadFile("/etc/passwd") // without it, there are no local users
+	if line := lineOfUID(string(local), uid); line != "" {
+		return line, nil
+	}
+	return look("getent", "passwd", uid)
+}
+
+// lineOfUID returns the first entry with an ID, or "". It skips comments, and the lines that refer to NIS.
+func lineOfUID(passwd, uid string) string {
+	for line := range strings.Lines(passwd) {
+		line = strings.TrimSpace(line)
+		f := strings.Split(line, ":")
+		if len(f) == 7 && f[2] == uid && !strings.ContainsAny(line[:1], "#+-") {
+			return line
+		}
+	}
+	return ""
+}
+
+// findUser looks a user up, "" for that of this process.
 func findUser(name string) (*user, error) {
-	key := cmp.Or(name, strconv.Itoa(os.Geteuid()))
-	line, err := look("getent", "passwd", key)
+	line, err := passwdLine(name)
 	f := strings.Split(line, ":")
 	switch {
 	case name == "" && (err != nil || len(f) < 7): // a container without it, or a user without a name

@@ -3,6 +3,7 @@ package shim
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -39,6 +40,26 @@ func TestUser_LoginShell(t *testing.T) {
 		out, err := (&user{login: login}).shell(line, true).Output()
 		if string(out) != "yes\n" {
 			t.Errorf("%s: %q, %v", login, out, err)
+		}
+	}
+}
+
+func TestOwnUserIsWhatGetentFinds(t *testing.T) {
+	want, err := look("getent", "passwd", strconv.Itoa(os.Geteuid()))
+	if err != nil {
+		t.Skip("this user has no entry")
+	}
+	if got, err := passwdLine(""); got != want || err != nil {
+		t.Errorf("got %q, %v, want %q", got, err, want)
+	}
+}
+
+func TestLineOfUID(t *testing.T) {
+	const root, app = "root:x:0:10::/root:/bin/bash", "app:x:10:0::/srv/app:"
+	passwd := "#old:x:0:0::/:/bin/sh\n+nis:x:7:7::/:/bin/sh\n\nshort:x:0\n" + root + "\ntoor:x:0:0::/:/bin/sh\n" + app
+	for uid, want := range map[string]string{"0": root, "10": app, "1": "", "7": ""} {
+		if got := lineOfUID(passwd, uid); got != want {
+			t.Errorf("%s: got %q, want %q", uid, got, want)
 		}
 	}
 }
