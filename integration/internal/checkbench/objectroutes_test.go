@@ -76,7 +76,7 @@ func operationsOfRoutes() (list []operation) {
 	list = append(list, writing(http.MethodPut, member, "").and(writing(http.MethodDelete, member, "")))
 	for path := range strings.FieldsSeq(`
 		/api/v1/nodes/n7 /api/v1/scopes/s0 /api/v1/monitors/m0 /api/v1/jobs/j0 /api/v1/triggers/t0 /api/v1/alerts/1 /api/v1/events/100
-		/api/v1/calendars/x/days /api/v1/displays/x/link /api/v1/jobs/j0/plan /api/v1/users/x
+		/api/v1/calendars/x/days?month=2027-02 /api/v1/displays/x/link /api/v1/jobs/j0/plan /api/v1/users/x
 		/api/v1/sessions/SESSION /api/v1/runs/SESSION~a~1:n4 /api/v1/outcomes/runs/SESSION~a~1:n4
 		/alerts/1 /calendars/x /dashboards/x /events/100 /jobs/j0 /monitors/m0 /nodes/n7 /nodes/w1
 		/nodes/n7/exceptions /nodes/n7/graphs /nodes/n7/thresholds?monitor=all0 /timeline?on=n7

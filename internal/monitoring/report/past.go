@@ -117,8 +117,9 @@ func objectsOf(ctx context.Context, r record.Reader, x *node.Index, q Query, ser
 			nodes = append(nodes, x.Nodes(m.On)...)
 		}
 	}
+	nodes = distinct(nodes)
 	var within record.Range
-	if nodes = distinct(nodes); len(nodes) <= maxSelected {
+	if len(nodes) <= maxSelected {
 		places := []futago.FacilityID{futago.ScopeAll}
 		for _, id := range nodes {
 			places = append(places, x.Places(id)...)
