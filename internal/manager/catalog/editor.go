@@ -297,7 +297,7 @@ func (e Editor) complete(ctx context.Context, b *record.Batch, nodes *command.Ch
 		removed = nodes.Change.Remove
 		moves = report.Moves(e.Replica.Machine.Index(), nodes.Change)
 	}
-	return report.Journal(ctx, e.Replica.Records(), b, start.Changed, moves, removed...)
+	return report.Journal(ctx, e.Replica.Records(), b, e.Replica.Machine.Version(), start.Changed, moves, removed...)
 }
 
 // Rewrite commits documents of one kind without validating them again, and advances b for

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -25,6 +26,8 @@ type replaced struct {
 	// Silences has nil for one that did not exist or was no maintenance window.
 	Silences map[string]*alert.Silence `json:"silences,omitempty"`
 	Monitors map[string]pace           `json:"monitors,omitempty"`
+	// Uses has what some nodes had, for each monitor of which nothing else has changed. Below cluster version 9, Monitors has those too.
+	Uses map[string]map[futago.FacilityID]ownPace `json:"uses,omitzero"`
 	// Nodes were removed.
 	Nodes []futago.FacilityID `json:"nodes,omitempty"`
 	Moves []Move              `json:"moves,omitempty"`
@@ -51,8 +54,8 @@ func paceOf(m *monitoring.Monitor) pace {
 const journal record.Class[replaced] = "report journal"
 
 // Journal adds to a batch of the configuration what it replaces and the nodes that it moves or removes, unless the batch is full.
-func Journal(ctx context.Context, r record.Reader, b *record.Batch, now time.Time, moves []Move, removed ...futago.FacilityID) error {
-	entry := replaced{now.UTC(), map[string]*alert.Silence{}, map[string]pace{}, removed, moves}
+func Journal(ctx context.Context, r record.Reader, b *record.Batch, version clusterversion.Version, now time.Time, moves []Move, removed ...futago.FacilityID) error {
+	entry := replaced{At: now.UTC(), Silences: map[string]*alert.Silence{}, Monitors: map[string]pace{}, Nodes: removed, Moves: moves}
 	for _, w := range b.Writes {
 		switch w.Class {
 		case alert.Silences.Class:
@@ -69,20 +72,43 @@ func Journal(ctx context.Context, r record.Reader, b *record.Batch, now time.Tim
 			if err != nil {
 				return err
 			}
-			if old != nil && (next == nil || !reflect.DeepEqual(paceOf(old), paceOf(next))) {
-				entry.Monitors[w.Name] = paceOf(old)
+			if old != nil {
+				entry.addMonitor(old, next, version)
 			}
 		}
 	}
-	if len(entry.Silences)+len(entry.Monitors)+len(entry.Nodes)+len(moves) == 0 {
+	if len(entry.Silences)+len(entry.Monitors)+len(entry.Uses)+len(entry.Nodes)+len(moves) == 0 {
 		return nil
 	}
 	extended := *b
+	if entry.Uses != nil {
+		extended.Require(clusterversion.V9)
+	}
 	err := journal.Put(&extended, alert.DocName(b.Step), entry)
 	if extended.Check() == nil {
 		*b = extended
 	}
 	return err
+}
+
+// addMonitor notes what a change replaces of a monitor's pace. A removed monitor has no next version.
+func (e *replaced) addMonitor(old, next *monitoring.Monitor, version clusterversion.Version) {
+	before := paceOf(old)
+	if next == nil {
+		e.Monitors[old.Name] = before
+		return
+	}
+	after := paceOf(next)
+	own, isShared := before.differingFrom(after), before.Every != after.Every || before.Timeout != after.Timeout
+	switch {
+	case isShared, len(own) > 0 && version < clusterversion.V9:
+		e.Monitors[old.Name] = before
+	case len(own) > 0:
+		if e.Uses == nil {
+			e.Uses = map[string]map[futago.FacilityID]ownPace{}
+		}
+		e.Uses[old.Name] = own
+	}
 }
 
 // versions returns an object before and after a write. An unreadable one counts as missing,
@@ -128,7 +154,7 @@ func (in interest) decode(doc []byte) (entry replaced, err error) {
 		return entry, err
 	}
 	entry.Monitors = map[string]pace{}
-	fields := map[string]any{"at": &entry.At, "silences": &entry.Silences, "nodes": &entry.Nodes, "moves": &entry.Moves}
+	fields := map[string]any{"at": &entry.At, "silences": &entry.Silences, "uses": &entry.Uses, "nodes": &entry.Nodes, "moves": &entry.Moves}
 	for key, value := range gjson.ParseBytes(doc).ForEach {
 		if key.Str != "monitors" {
 			if field := fields[key.Str]; field != nil {

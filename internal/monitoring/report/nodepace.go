@@ -38,16 +38,77 @@ func withInterval(m *monitoring.Monitor, u monitoring.NodeUse) (monitoring.Monit
 	return own, nil
 }
 
-// on returns the versions as they applied to one node.
-func (list paces) on(node futago.FacilityID) paces {
-	if !slices.ContainsFunc(list, func(p paceUntil) bool { return p.Nodes[node] != 0 }) {
-		return list
+// ownPace is what one node has of its own.
+type ownPace struct {
+	// Every is zero if it has the monitor's interval.
+	Every  futago.Duration `json:"every,omitzero"`
+	Paused bool            `json:"paused,omitzero"`
+}
+
+type ownPaceUntil struct {
+	ownPace
+	until int64
+}
+
+// byNode has the nodes with an interval or a pause of their own.
+func (p pace) byNode() map[futago.FacilityID]ownPace {
+	own := make(map[futago.FacilityID]ownPace, len(p.Nodes))
+	for node, every := range p.Nodes {
+		own[node] = ownPace{Every: every}
 	}
-	own := slices.Clone(list)
-	for i := range own {
-		own[i].Every = cmp.Or(own[i].Nodes[node], own[i].Every)
+	for _, node := range p.Paused {
+		own[node] = ownPace{p.Nodes[node], true}
 	}
 	return own
+}
+
+// differingFrom returns what the nodes have for which a later version has something else.
+func (p pace) differingFrom(later pace) map[futago.FacilityID]ownPace {
+	before, after := p.byNode(), later.byNode()
+	differing := map[futago.FacilityID]ownPace{}
+	for _, side := range []map[futago.FacilityID]ownPace{before, after} {
+		for node := range side {
+			if before[node] != after[node] {
+				differing[node] = before[node]
+			}
+		}
+	}
+	return differing
+}
+
+// addEarlier notes what some nodes had until a time within the oldest version so far.
+func (list paces) addEarlier(own map[futago.FacilityID]ownPace, until int64) {
+	if len(list) == 0 { // the report is not about that monitor
+		return
+	}
+	oldest := &list[len(list)-1]
+	if oldest.earlier == nil {
+		oldest.earlier = map[futago.FacilityID][]ownPaceUntil{}
+	}
+	for node, p := range own {
+		oldest.earlier[node] = append(oldest.earlier[node], ownPaceUntil{p, until})
+	}
+}
+
+// on returns the versions as they applied to one node.
+func (list paces) on(node futago.FacilityID) paces {
+	if !slices.ContainsFunc(list, func(p paceUntil) bool { return p.Nodes[node] != 0 || p.earlier[node] != nil }) {
+		return list
+	}
+	versions := make(paces, 0, len(list))
+	for _, shared := range list {
+		own := shared
+		own.Every = cmp.Or(shared.Nodes[node], shared.Every)
+		versions = append(versions, own)
+		for _, earlier := range shared.earlier[node] {
+			p := pace{Every: cmp.Or(earlier.Every, shared.Every), Timeout: shared.Timeout}
+			if earlier.Paused {
+				p.Paused = []futago.FacilityID{node}
+			}
+			versions = append(versions, paceUntil{pace: p, until: earlier.until})
+		}
+	}
+	return versions
 }
 
 func pausedNodes(m *monitoring.Monitor) (nodes []futago.FacilityID) {
@@ -63,7 +124,7 @@ func pausedNodes(m *monitoring.Monitor) (nodes []futago.FacilityID) {
 func (list paces) paused(node futago.FacilityID) spans {
 	var times spans
 	var from int64
-	for _, p := range slices.Backward(list) {
+	for _, p := range slices.Backward(list.on(node)) {
 		if slices.Contains(p.Paused, node) {
 			times = append(times, span{from, p.until})
 		}

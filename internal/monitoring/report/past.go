@@ -47,6 +47,8 @@ type paces []paceUntil
 type paceUntil struct {
 	pace
 	until int64
+	// earlier has what single nodes had before, within this version, the newest first.
+	earlier map[futago.FacilityID][]ownPaceUntil
 }
 
 // at returns the interval and the timeout at a time, in milliseconds.
@@ -139,9 +141,9 @@ func loadPast(ctx context.Context, r record.Reader, period span, today objects) 
 	}
 	p := &past{period, monitors, map[string]paces{}, calendars, map[futago.FacilityID]int64{}, map[futago.FacilityID][]window{}, map[string]int{}, map[string]spans{}, nil, map[string]futago.FacilityID{}}
 	p.readSchedules()
-	p.paces[monitoring.AgentConnection] = paces{{pace{Every: futago.Duration(monitoring.AgentConnectionEvery)}, math.MaxInt64}}
+	p.paces[monitoring.AgentConnection] = paces{{pace: pace{Every: futago.Duration(monitoring.AgentConnectionEvery)}, until: math.MaxInt64}}
 	for i := range monitors {
-		p.paces[monitors[i].Name] = paces{{paceOf(&monitors[i]), math.MaxInt64}}
+		p.paces[monitors[i].Name] = paces{{pace: paceOf(&monitors[i]), until: math.MaxInt64}}
 		m := &monitors[i]
 		if m.Scrape != nil && m.Scrape.Targets != nil {
 			p.listing[m.Name] = m.On
@@ -166,7 +168,10 @@ func loadPast(ctx context.Context, r record.Reader, period span, today objects) 
 			p.moves = append(p.moves, pastMove{e.Moves[i], at})
 		}
 		for name, old := range e.Monitors {
-			p.paces[name] = append(p.paces[name], paceUntil{old, at})
+			p.paces[name] = append(p.paces[name], paceUntil{pace: old, until: at})
+		}
+		for name, own := range e.Uses {
+			p.paces[name].addEarlier(own, at)
 		}
 		for name, old := range e.Silences {
 			if v, found := open[name]; found {

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"
@@ -35,7 +36,7 @@ func configure[T any](r *rig, kind *resource.Declaration[T], name string, v *T) 
 		} else {
 			r.Must(kind.Records().Put(b, name, *v))
 		}
-		return report.Journal(r.Context(), r.Records(), b, r.Clock, nil)
+		return report.Journal(r.Context(), r.Records(), b, clusterversion.Supported, r.Clock, nil)
 	})
 }
 
@@ -181,7 +182,9 @@ func TestAvailabilityCountsOnlyWhileACheckExists(t *testing.T) {
 		t.Errorf("a new node: %+v", b)
 	}
 	r.Clock = r.Clock.Add(time.Hour)
-	r.Write(record.Configuration, func(b *record.Batch) error { return report.Journal(t.Context(), r.Records(), b, r.Clock, nil, "b") })
+	r.Write(record.Configuration, func(b *record.Batch) error {
+		return report.Journal(t.Context(), r.Records(), b, clusterversion.Supported, r.Clock, nil, "b")
+	})
 	r.Clock = r.Clock.Add(time.Hour)
 	without := timeseries.Source{DB: r.log.DB, Nodes: node.New(nil, nil)}
 	r.expectMinutes(without, report.Query{On: "b"}, "b 3600/0/0/60")

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -52,7 +53,7 @@ func (e *Engine) endInstallation(ctx context.Context, node futago.FacilityID) er
 		return err
 	}
 	alert.Silences.Records().Delete(&b, name)
-	if err := report.Journal(ctx, log, &b, e.env.Now(), nil); err != nil {
+	if err := report.Journal(ctx, log, &b, clusterversion.Floor, e.env.Now(), nil); err != nil { // no version differs for a silence
 		return err
 	}
 	return log.Write(ctx, b)

@@ -92,7 +92,7 @@ func (w *worker) expireSilences(ctx context.Context) error {
 				alert.Silences.Records().Delete(b, s.Name)
 			}
 		}
-		return cmp.Or(err, report.Journal(ctx, w.replica.Records(), b, w.daysAgo(0), nil))
+		return cmp.Or(err, report.Journal(ctx, w.replica.Records(), b, w.replica.Machine.Version(), w.daysAgo(0), nil))
 	})
 }
 
