@@ -112,7 +112,7 @@ func TestEveryRouteOfOneObjectHasARow(t *testing.T) {
 			continue
 		}
 		for method := range methods {
-			row := regexp.MustCompile("(^|, )" + strings.ToUpper(method) + " " + parameter.ReplaceAllString(route, "[^/ ]+") + "(,|$)")
+			row := regexp.MustCompile("(^|, )" + strings.ToUpper(method) + " " + parameter.ReplaceAllString(route, "[^/ ]+") + "([?,]|$)")
 			if !slices.ContainsFunc(rows, func(o operation) bool { return row.MatchString(o.name) }) {
 				t.Errorf("%s %s has no row in operationsOfRoutes, and no reason in unmeasuredRoutes", method, route)
 			}
