@@ -141,7 +141,7 @@ func loadPast(ctx context.Context, r record.Reader, period span, today objects) 
 	}
 	p := &past{period, monitors, map[string]paces{}, calendars, map[futago.FacilityID]int64{}, map[futago.FacilityID][]window{}, map[string]int{}, map[string]spans{}, nil, map[string]futago.FacilityID{}}
 	p.readSchedules()
-	p.paces[monitoring.AgentConnection] = paces{{pace: pace{Every: futago.Duration(monitoring.AgentConnectionEvery)}, until: math.MaxInt64}}
+	p.paces[monitoring.AgentConnection] = paces{{Every: futago.Duration(monitoring.AgentConnectionEvery), until: math.MaxInt64}}
 	for i := range monitors {
 		p.paces[monitors[i].Name] = paces{{pace: paceOf(&monitors[i]), until: math.MaxInt64}}
 		m := &monitors[i]

@@ -59,7 +59,7 @@ func TestAnyFailureIsBelow100Percent(t *testing.T) {
 }
 
 func TestAHangingCheckStaysDown(t *testing.T) {
-	e := evidence{period: span{0, 60_000}, paces: paces{{pace: pace{Every: futago.Duration(time.Second), Timeout: futago.Duration(10 * time.Second)}, until: math.MaxInt64}}}
+	e := evidence{period: span{0, 60_000}, paces: paces{{Every: futago.Duration(time.Second), Timeout: futago.Duration(10 * time.Second), until: math.MaxInt64}}}
 	e.addPoints([]timeseries.Point{{T: 0}, {T: 11_000}, {T: 22_000, V: 1}, {T: 30_000, V: 1}, {T: 60_000}})
 	if up, down := e.up.length(e.period), e.down.length(e.period); up != 2000 || down != 22_000 {
 		t.Errorf("up for %d ms, down for %d ms", up, down)
