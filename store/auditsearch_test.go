@@ -30,7 +30,7 @@ func TestAuditFindsARareUser(t *testing.T) {
 	})
 	var got []uint64
 	for q := (access.Query{Who: rare, Limit: 2}); got == nil || q.Before != 0; {
-		page, err := access.List(t.Context(), recordReader{s}, q)
+		page, err := access.List(t.Context(), recordReader{s: s}, q)
 		if err != nil || len(page.Entries) == 0 {
 			t.Fatalf("after %v: got %+v, %v", got, page, err)
 		}
@@ -107,16 +107,16 @@ func TestAuditIndexEqualsFullSearch(t *testing.T) {
 		}
 		var want []access.Entry
 		var wantRead []string
-		for _, e := range auditPages(t, access.List, recordReader{s}, q) {
+		for _, e := range auditPages(t, access.List, recordReader{s: s}, q) {
 			e.Changes = slices.DeleteFunc(e.Changes, func(c access.Change) bool { return !slices.Contains(q.About, c.Object) })
 			if len(e.Changes) > 0 {
 				want, wantRead = append(want, e), append(wantRead, name(e.ID))
 			}
 		}
-		if got := auditPages(t, index.List, recordReader{s}, q); len(want) == 0 || !reflect.DeepEqual(got, want) {
+		if got := auditPages(t, index.List, recordReader{s: s}, q); len(want) == 0 || !reflect.DeepEqual(got, want) {
 			t.Fatalf("round %d:\n got %+v\nwant %+v", round, got, want)
 		}
-		counted := &docsRead{Reader: recordReader{s}}
+		counted := &docsRead{Reader: recordReader{s: s}}
 		auditPages(t, index.List, counted, q)
 		if q.To.IsZero() && !slices.Equal(counted.names, wantRead) { // the search for a period's end reads a few others
 			t.Errorf("round %d read %q, want %q", round, counted.names, wantRead)

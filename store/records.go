@@ -6,28 +6,53 @@ import (
 	"encoding/json"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/nodeuse"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
 // Records reads documents of any class.
-func (s *Store) Records() record.Reader { return recordReader{s} }
+func (s *Store) Records() record.Reader { return recordReader{s: s} }
 
 // Records reads and writes documents of any class.
 func (tx *Tx) Records() record.Tx { return recordTx{tx.c} }
 
 // recordReader reads documents of any class.
-type recordReader struct{ s *Store }
+type recordReader struct {
+	s *Store
+	// only, if set, is the one node whose uses monitors have.
+	only futago.FacilityID
+}
 
 func (r recordReader) Get(ctx context.Context, class, name string) (v json.RawMessage, err error) {
 	err = r.s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
-		v, _, err = getDoc[json.RawMessage](ctx, c, class, name)
-		return err
+		if class != nodeuse.Monitors {
+			v, _, err = getDoc[json.RawMessage](ctx, c, class, name)
+			return err
+		}
+		return snapshot(ctx, c, func(ctx context.Context, c *litedb.Conn) error {
+			v, err = getMonitor(ctx, c, name, r.only)
+			return err
+		})
 	})
 	return v, err
 }
 
 func (r recordReader) Scan(ctx context.Context, class string, within record.Range) (list []record.Doc, err error) {
+	err = r.s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		if class != nodeuse.Monitors || within.OnlyNames {
+			list, err = scanDocs(ctx, c, class, within)
+			return err
+		}
+		return snapshot(ctx, c, func(ctx context.Context, c *litedb.Conn) error {
+			list, err = scanMonitors(ctx, c, within, r.only)
+			return err
+		})
+	})
+	return list, err
+}
+
+func scanDocs(ctx context.Context, c *litedb.Conn, class string, within record.Range) (list []record.Doc, err error) {
 	columns := "name, doc, sum"
 	if within.OnlyNames {
 		columns = "name"
@@ -42,16 +67,14 @@ func (r recordReader) Scan(ctx context.Context, class string, within record.Rang
 	if within.Descending {
 		sql += " DESC"
 	}
-	err = r.s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
-		return c.Query(ctx, func(row litedb.Row) (err error) {
-			d := record.Doc{Class: class, Name: row.Text(0)}
-			if !within.OnlyNames {
-				d.Value, err = checkedDoc(c.Path(), class, row)
-			}
-			list = append(list, d)
-			return err
-		}, sql+" LIMIT +?", append(args, cmp.Or(within.Limit, -1))...)
-	})
+	err = c.Query(ctx, func(row litedb.Row) (err error) {
+		d := record.Doc{Class: class, Name: row.Text(0)}
+		if !within.OnlyNames {
+			d.Value, err = checkedDoc(c.Path(), class, row)
+		}
+		list = append(list, d)
+		return err
+	}, sql+" LIMIT +?", append(args, cmp.Or(within.Limit, -1))...)
 	return list, err
 }
 

@@ -61,3 +61,16 @@ func TestAuditTrail(t *testing.T) {
 	admin.do(404, "GET", "/audit?entry=99999&change=0", "", "Futago-Part", "load")
 	viewer.do(403, "GET", diff[1]+"&change=0", "", "Futago-Part", "load")
 }
+
+func TestAuditOfOneNodesValue(t *testing.T) {
+	admin := newAdmin(t)
+	admin.do(200, "POST", "template-uses", `{"template":"web-site","names":["w1","w2"],"values":{"url":"http://127.0.0.1:9/","every":"1h"}}`)
+	admin.do(200, "POST", "template-uses", `{"template":"web-site","names":["w1"],"values":{"slow_ms":"4321"},"http":{"user":"u","password":"hush hush"}}`)
+	admin.await("audit", "4321")
+	got, _ := admin.do(200, "GET", "audit?limit=1", "")
+	isOfOneNode := strings.Contains(got, "monitors/web-page") && strings.Contains(got, "4321") && !strings.Contains(got, "w2")
+	hasSecret := strings.Contains(got, "hush") || strings.Contains(got, futago.SealedPrefix)
+	if !isOfOneNode || hasSecret || len(got) > 2048 {
+		t.Errorf("the entry has %d bytes: %s", len(got), got)
+	}
+}

@@ -105,24 +105,35 @@ func (c *Check) HasSecrets() (found bool) {
 	return found
 }
 
-func (m *Monitor) validateUses() error {
-	if len(m.Uses) == 0 {
-		return nil
-	}
+// CheckUseLimits is the part of validation that concerns all uses together.
+func (m *Monitor) CheckUseLimits() error {
 	if len(m.Uses) > maxUses {
 		return invalidf("uses: has more than %d entries", maxUses)
 	}
-	common := m.common()
-	size, work, shared := len(common), 0, sha256.Sum256(common)
-	seen := map[futago.FacilityID]bool{}
-	for i, u := range m.Uses {
+	size, work := len(m.common()), 0
+	for _, u := range m.Uses {
 		work += len(u.Values) * (size + int(resource.Size(&u.Values)))
 		if u.HTTP != nil {
 			work += size
 		}
+	}
+	if work > maxUseBytes {
+		return inputfact.TooManyOwnValues.Error(futago.CodeInvalid)
+	}
+	return nil
+}
+
+func (m *Monitor) validateUses() error {
+	if len(m.Uses) == 0 {
+		return nil
+	}
+	if err := m.CheckUseLimits(); err != nil {
+		return err
+	}
+	shared := sha256.Sum256(m.common())
+	seen := map[futago.FacilityID]bool{}
+	for i, u := range m.Uses {
 		switch {
-		case work > maxUseBytes:
-			return inputfact.TooManyOwnValues.Error(futago.CodeInvalid)
 		case !u.Node.Valid():
 			return invalidf("uses[%d].node: %q is not a valid name", i, u.Node)
 		case seen[u.Node]:

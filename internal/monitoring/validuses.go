@@ -23,7 +23,7 @@ type useMemory struct {
 	recent, older map[useDigest]bool
 }
 
-// validUses spares a write of one node's values the validation of all others.
+// validUses spares a write of a whole monitor the validation of the uses that stay.
 var validUses useMemory
 
 // check calls validate unless it has accepted the same use before.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/nodeuse"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -35,7 +36,8 @@ func (c Cursor) Written(r *Replica, class string) (names []string, next Cursor, 
 
 // Follow visits each document that has changed after the cursor, and advances it. A removed one has no value.
 // If the changes are not known, it calls reset and visits all. After an error, the next call repeats the visits.
-func (c *Cursor) Follow(ctx context.Context, r *Replica, class string, reset func(), visit func(record.Doc) error) error {
+// A monitor of which only uses have changed goes to visitUse first, unless that is nil.
+func (c *Cursor) Follow(ctx context.Context, r *Replica, class string, reset func(), visit func(record.Doc) error, visitUse UseVisitor) error {
 	// A further round keeps a reader from seeing half of a change that was committed meanwhile.
 	for range maxCatchUps {
 		names, next, known := c.Written(r, class)
@@ -44,7 +46,7 @@ func (c *Cursor) Follow(ctx context.Context, r *Replica, class string, reset fun
 		}
 		var err error
 		if known {
-			err = visitNamed(ctx, r, class, names, visit)
+			err = visitNamed(ctx, r, class, names, visit, visitUse)
 		} else {
 			*c = Cursor{}
 			reset()
@@ -61,8 +63,23 @@ func (c *Cursor) Follow(ctx context.Context, r *Replica, class string, reset fun
 	return nil
 }
 
-func visitNamed(ctx context.Context, r *Replica, class string, names []string, visit func(record.Doc) error) error {
+func visitNamed(ctx context.Context, r *Replica, class string, names []string, visit func(record.Doc) error, visitUse UseVisitor) error {
+	visited := map[string]bool{} // a monitor's name precedes those of its uses
 	for _, name := range names {
+		if monitor, _, isUse := nodeuse.Cut(name); isUse && class == nodeuse.Monitors {
+			if visited[monitor] {
+				continue
+			}
+			followed, err := offerUse(ctx, r, name, visitUse)
+			if err != nil {
+				return err
+			}
+			if followed {
+				continue
+			}
+			name = monitor
+		}
+		visited[name] = true
 		value, err := r.Records().Get(ctx, class, name)
 		if err == nil {
 			err = visit(record.Doc{Class: class, Name: name, Value: value})

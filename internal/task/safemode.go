@@ -66,8 +66,9 @@ func (e Env) Unless(t safemode.Task, run func(context.Context)) func(context.Con
 }
 
 // WatchObjects is [WatchEach] for the objects of a task that safe mode protects. For a
-// suspended object it calls omit, which must do no costly work, instead of build.
-func WatchObjects[T any](t safemode.Task, build, omit func(record.Doc) (T, error)) *View[[]T] {
+// suspended object it calls omit, which must do no costly work, instead of build. revise is nil except for monitors,
+// and guards its own work.
+func WatchObjects[T any](t safemode.Task, build, omit func(record.Doc) (T, error), revise Reviser[T]) *View[[]T] {
 	suspended := func(r *Replica, d record.Doc) bool {
 		return len(r.Guard.Suspensions()) > 0 && r.Guard.Suspended(safemode.Of(t, d))
 	}
@@ -76,7 +77,7 @@ func WatchObjects[T any](t safemode.Task, build, omit func(record.Doc) (T, error
 			return omit(d)
 		}
 		return v, err
-	})
+	}, revise)
 }
 
 // Lead runs a leader task once the clock has been reviewed, and again after a panic.

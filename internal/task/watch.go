@@ -112,11 +112,20 @@ func (v *View[T]) Last() T { return v.last.Load().value }
 // WatchEach views the documents of a class in the order of their names. It reads and builds
 // only those that are new or changed.
 func WatchEach[T any](class string, build func(record.Doc) (T, error)) *View[[]T] {
-	return watchEach(class, func(*Replica, record.Doc) bool { return false }, func(_ context.Context, _ *Replica, d record.Doc, _ bool) (T, error) { return build(d) })
+	return watchEach(class, omitsNone, unguarded(build), nil)
 }
 
-// watchEach also builds a document again when omit gives another answer for it.
-func watchEach[T any](class string, omit func(*Replica, record.Doc) bool, build func(_ context.Context, _ *Replica, _ record.Doc, omitted bool) (T, error)) *View[[]T] {
+// builder builds the value of a document, or its stand-in if the document is omitted.
+type builder[T any] func(_ context.Context, _ *Replica, _ record.Doc, omitted bool) (T, error)
+
+func omitsNone(*Replica, record.Doc) bool { return false }
+
+func unguarded[T any](build func(record.Doc) (T, error)) builder[T] {
+	return func(_ context.Context, _ *Replica, d record.Doc, _ bool) (T, error) { return build(d) }
+}
+
+// watchEach also builds a document again when omit gives another answer for it. revise may be nil.
+func watchEach[T any](class string, omit func(*Replica, record.Doc) bool, build builder[T], revise Reviser[T]) *View[[]T] {
 	// Only the view's load uses these. versions are those of the last list.
 	var cursor Cursor
 	var generation uint64
@@ -128,6 +137,20 @@ func watchEach[T any](class string, omit func(*Replica, record.Doc) bool, build 
 		}
 		kept, changed := versions, map[string]*built[T]{}
 		reset := func() { kept, changed = nil, map[string]*built[T]{} }
+		visitUse := func(c ChangedUse) bool {
+			b, isChanged := changed[c.Monitor]
+			if i, found := findVersion(kept, c.Monitor); found && !isChanged {
+				b = &built[T]{kept[i], old[i]}
+			}
+			if revise == nil || b == nil || b.omitted {
+				return false
+			}
+			value, ok := revise(ctx, r, b.value, c)
+			if ok { // without a sum, it equals no document
+				changed[c.Monitor] = &built[T]{version{name: c.Monitor}, value}
+			}
+			return ok
+		}
 		err := next.Follow(ctx, r, class, reset, func(d record.Doc) (err error) {
 			changed[d.Name] = nil
 			if d.Value == nil {
@@ -144,7 +167,7 @@ func watchEach[T any](class string, omit func(*Replica, record.Doc) bool, build 
 			}
 			b.omitted = b.omitted || omit(r, d) // after a panic
 			return nil
-		})
+		}, visitUse)
 		if err != nil {
 			return nil, err
 		}

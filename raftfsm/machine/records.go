@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/nodeuse"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/tzdata"
@@ -74,8 +76,7 @@ func (t *transaction) putRecords(meta *command.Meta, b record.Batch) error {
 		if w.Class == tzdata.Releases.Class {
 			t.zones = &w.Value
 		}
-		t.touchDocument(w.Class, w.Name)
-		if err := t.tx.Records().Write(w); err != nil {
+		if err := t.putRecord(w); err != nil {
 			return err
 		}
 	}
@@ -85,4 +86,17 @@ func (t *transaction) putRecords(meta *command.Meta, b record.Batch) error {
 		}
 	}
 	return nil
+}
+
+// putRecord counts the write of a use as a change of the monitors, so that none of their followers misses it.
+func (t *transaction) putRecord(w record.Doc) error {
+	if w.Class == nodeuse.Class {
+		t.touchDocument(nodeuse.Monitors, w.Name)
+	} else {
+		t.touchDocument(w.Class, w.Name)
+	}
+	if w.Class == nodeuse.Monitors && t.m.version >= clusterversion.V9 {
+		return t.tx.WriteMonitor(w)
+	}
+	return t.tx.Records().Write(w)
 }

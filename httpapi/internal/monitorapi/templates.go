@@ -69,6 +69,11 @@ func templateRoutes(r routes) {
 			return templates.TemplateOutcome{}, err
 		}
 		done, err := monitors.UseTemplate(ctx, r.Actor(ctx), in.Body)
+		for i := 0; err == nil && i < len(done.ChangedUses); i++ {
+			c := done.ChangedUses[i]
+			change := access.Change{Object: monitoring.Monitors.Plural + "/" + c.Monitor, Before: c.Before, After: c.After}
+			r.Audit(ctx).Changes = append(r.Audit(ctx).Changes, change)
+		}
 		for i := 0; err == nil && i < len(done.Differences); i++ {
 			r.Audit(ctx).Changes = append(r.Audit(ctx).Changes, access.ImportChange(done.Differences[i]))
 		}

@@ -20,7 +20,7 @@ import (
 // partsOf returns the test for what a declarative removal of nodes may take along: their silences,
 // and the monitors and dependencies that their templates have made for them.
 func (e Editor) partsOf(ctx context.Context, x *node.Index, nodes []futago.FacilityID) (func(resource.Target) bool, error) {
-	s, err := readSite(ctx, e.Replica, x)
+	s, err := e.readSite(ctx, x)
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +86,7 @@ func (e Editor) newTemplateChange(ctx context.Context) (t templateChange, err er
 		Editor: e, overlay: e.newOverlay(x, futago.RepositoryChange{}),
 		options: resource.Change{Force: request.Force, MayWrite: request.MayWrite, By: e.By},
 	}
-	t.before, err = readSite(ctx, e.Replica, x)
+	t.before, err = e.readSite(ctx, x)
 	return t, err
 }
 

@@ -75,12 +75,15 @@ type Editor struct {
 	Agents func(context.Context) ([]futago.AgentStatus, error)
 	// Require fails, naming the manager to upgrade, unless the cluster has a version.
 	Require func(context.Context, clusterversion.Version) error
+
+	// only is the node of a narrow plan.
+	only futago.FacilityID
 }
 
 // catalog returns the catalog that plans the request's change.
 func (e Editor) catalog() resource.Catalog {
 	c := Of(e.Replica, e.Keys)
-	c.Request = *e.Request
+	c.Request, c.Reader = *e.Request, e.records()
 	return c
 }
 
@@ -146,6 +149,10 @@ type plan struct {
 	dryRun     bool
 	removal    bool // it adds nothing
 	mayRename  bool // a monitor that it removes may continue under another name
+	// uses are logged in place of the monitors of a narrow plan.
+	uses []useWrite
+	// only is the node of that plan, while the batch's monitors lack the uses of the others.
+	only futago.FacilityID
 }
 
 // revision identifies what the plan writes. It is empty if that is nothing.
@@ -250,17 +257,17 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 		if request.DryRun {
 			request.Planned = p.revision()
 		}
-		changes, err := e.changesOf(ctx, p)
+		changes, err := e.narrowedTo(p.only).changesOf(ctx, p)
 		if err != nil {
 			return err
 		}
-		if p.losses, err = e.lossesOf(ctx, p); err != nil {
+		if p.losses, err = e.narrowedTo(p.only).lossesOf(ctx, p); err != nil {
 			return err
 		}
 		if err := p.refuseLosses(request); err != nil {
 			return err
 		}
-		if err := e.complete(ctx, &p.batch, p.repository); err != nil {
+		if err := e.narrowedTo(p.only).complete(ctx, &p.batch, p.repository); err != nil {
 			return err
 		}
 		if err = e.commitAndRecord(ctx, p, changes, try); err == nil {
@@ -297,7 +304,7 @@ func (e Editor) complete(ctx context.Context, b *record.Batch, nodes *command.Ch
 		removed = nodes.Change.Remove
 		moves = report.Moves(e.Replica.Machine.Index(), nodes.Change)
 	}
-	return report.Journal(ctx, e.Replica.Records(), b, e.Replica.Machine.Version(), start.Changed, moves, removed...)
+	return report.Journal(ctx, e.records(), b, e.Replica.Machine.Version(), start.Changed, moves, removed...)
 }
 
 // Rewrite commits documents of one kind without validating them again, and advances b for

@@ -95,7 +95,7 @@ func (e Editor) rewritesOf(ctx context.Context, p plan) (list []rewrite, _ error
 		if k == nil { // state that goes with an object
 			continue
 		}
-		stored, err := e.Replica.Records().Get(ctx, w.Class, w.Name)
+		stored, err := e.records().Get(ctx, w.Class, w.Name)
 		if err != nil {
 			return nil, err
 		}

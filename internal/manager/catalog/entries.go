@@ -95,6 +95,11 @@ func (e Editor) commit(ctx context.Context, p plan, try byte) error {
 	var parts []command.Proposal
 	b.Writes = nil
 	for _, w := range p.batch.Writes {
+		if use := p.useIn(w); use != nil {
+			b.Writes = append(b.Writes, use.doc)
+			b.Require(clusterversion.V9)
+			continue
+		}
 		k := c.KindOf(w)
 		part, err := e.entryOf(ctx, k, w)
 		if err != nil {

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"context"
+	"encoding/json"
 	"testing"
 
 	"github.com/futago/futago/internal/futago"
@@ -25,3 +26,16 @@ func Used(t *testing.T, b *Budget, r *task.Replica) futago.Budget {
 	}
 	return b.use(x, b.ledger.facilities, nil)
 }
+
+// SharedMonitors returns the monitors that the templates' plans build on, as JSON.
+func SharedMonitors(t *testing.T, r *task.Replica) string {
+	list, err := sharedMonitors.Of(r).Get(t.Context(), r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	doc, _ := json.Marshal(list) // it came from JSON
+	return string(doc)
+}
+
+// LastUsed returns what a budget has computed for the last change, or nil.
+func LastUsed(b *Budget) *futago.Budget { return b.last.Load() }

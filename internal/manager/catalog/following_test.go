@@ -98,6 +98,7 @@ func TestFollowingEqualsFullLoad(t *testing.T) {
 			whole := replicatest.Forgetful(s.Replica())
 			compare("advice", gocmp.Diff(advice(whole), advice(s.Replica())))
 			compare("budget", gocmp.Diff(catalog.Used(t, catalog.NewBudget(1<<30), whole), catalog.Used(t, budget, s.Replica())))
+			compare("monitors of templates", gocmp.Diff(catalog.SharedMonitors(t, whole), catalog.SharedMonitors(t, s.Replica())))
 			everBroken += len(links)
 			everAdvised += len(advice(whole)) - min(len(links), 11)
 		}

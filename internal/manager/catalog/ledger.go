@@ -7,7 +7,9 @@ import (
 	"maps"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/nodeuse"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -42,6 +44,8 @@ type account struct {
 type priced struct {
 	sum [sha256.Size]byte
 	resource.Cost
+	// monitor is kept if it has uses, so that the write of one reads no other.
+	monitor *nodeuse.Monitor
 }
 
 // totals is a sum of costs.
@@ -67,6 +71,11 @@ func price(k resource.Kind, d record.Doc, old priced) (p priced, err error) {
 	if p.sum == old.sum {
 		return old, nil
 	}
+	if d.Class == nodeuse.Monitors {
+		if m := nodeuse.Split(d); len(m.Uses) > 0 {
+			p.monitor = &m
+		}
+	}
 	if p.Cost, err = k.JSON().Cost(d.Value); err != nil {
 		err = fmt.Errorf("%s %q: %w", k.Describe().Name, d.Name, err)
 	}
@@ -86,7 +95,7 @@ func (l *ledger) refresh(ctx context.Context, r *task.Replica) (*node.Index, err
 		p, _ := price(k, d, a.entries[d.Name]) // an object that cannot be decoded costs nothing, and must not prevent other changes
 		a.put(d.Name, p)
 		return nil
-	})
+	}, l.followUse)
 	if err != nil {
 		return nil, err
 	}
@@ -94,6 +103,17 @@ func (l *ledger) refresh(ctx context.Context, r *task.Replica) (*node.Index, err
 	l.facilities = l.facilities.changed(l.nodes, x)
 	l.nodes = x
 	return x, nil
+}
+
+func (l *ledger) followUse(c task.ChangedUse) bool {
+	a := l.accounts[monitoring.Monitors]
+	old := a.entries[c.Monitor]
+	if old.monitor == nil {
+		return false
+	}
+	p, err := old.withUse(c.Doc)
+	a.put(c.Monitor, p)
+	return err == nil
 }
 
 func (a *account) put(name string, p priced) {
@@ -161,7 +181,7 @@ func (l *ledger) draft(x *node.Index, p plan) (draft, error) {
 			t, d.entries[k] = a.totals, map[string]priced{}
 			t.spreads = maps.Clone(t.spreads)
 		}
-		next, err := price(k, w, a.entries[w.Name])
+		next, err := p.price(k, w, a.entries[w.Name])
 		if err != nil {
 			return d, err
 		}

@@ -115,7 +115,7 @@ func eachRewrite[T any](ctx context.Context, x *aftermath, k *resource.Declarati
 		if w.Class != k.Class {
 			continue
 		}
-		stored, err := x.Replica.Records().Get(ctx, w.Class, w.Name)
+		stored, err := x.records().Get(ctx, w.Class, w.Name)
 		if err != nil {
 			return err
 		}

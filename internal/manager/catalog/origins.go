@@ -30,7 +30,7 @@ func (e Editor) adoptDependencies(ctx context.Context, k resource.Kind, c *resou
 	if k != alert.Dependencies || len(c.Set) == 0 {
 		return nil
 	}
-	s, err := readSite(ctx, e.Replica, e.Replica.Machine.Index())
+	s, err := e.readSite(ctx, e.Replica.Machine.Index())
 	if err != nil {
 		return err
 	}

@@ -32,7 +32,7 @@ type overlay struct {
 // newOverlay begins a change of objects that accompanies a change of the repository x. Removed nodes
 // and scopes still count as existing, because their removal is the last step.
 func (e Editor) newOverlay(x *node.Index, c futago.RepositoryChange) *overlay {
-	o := &overlay{stored: e.Replica.Records(), catalog: e.catalog(), place: map[resource.Target]int{}}
+	o := &overlay{stored: e.records(), catalog: e.catalog(), place: map[resource.Target]int{}}
 	o.batch.Sequence = record.Configuration
 	o.catalog.Reader, o.catalog.Now = o, e.Now()
 	o.catalog.Planned = func() []record.Doc { return o.batch.Writes }

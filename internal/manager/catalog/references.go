@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/nodeuse"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -22,7 +23,7 @@ type follower struct {
 func newFollower() follower { return follower{map[resource.Kind]task.Cursor{}, node.New(nil, nil)} }
 
 // followDocuments is [task.Cursor.Follow] for every kind but nodes and scopes.
-func (f *follower) followDocuments(ctx context.Context, r *task.Replica, reset func(resource.Kind), visit func(resource.Kind, record.Doc) error) error {
+func (f *follower) followDocuments(ctx context.Context, r *task.Replica, reset func(resource.Kind), visit func(resource.Kind, record.Doc) error, visitUse task.UseVisitor) error {
 	for _, k := range kinds.All {
 		if k == kinds.Nodes || k == kinds.Scopes {
 			continue
@@ -33,7 +34,7 @@ func (f *follower) followDocuments(ctx context.Context, r *task.Replica, reset f
 				return nil
 			}
 			return visit(k, d)
-		})
+		}, visitUse)
 		f.cursors[k] = cursor
 		if err != nil {
 			return err
@@ -86,7 +87,7 @@ func (x *references) catchUp(ctx context.Context, r *task.Replica) error {
 	err := x.followDocuments(ctx, r, x.index.Clear, func(k resource.Kind, d record.Doc) error {
 		x.index.Put(k, d)
 		return nil
-	})
+	}, x.knowsUse)
 	if err != nil {
 		return err
 	}
@@ -103,6 +104,12 @@ func (x *references) catchUp(ctx context.Context, r *task.Replica) error {
 	}
 	x.nodes, x.revision = nodes, current
 	return nil
+}
+
+// knowsUse reports whether a changed use leaves the references of its monitor as they are. Its node is all that it names.
+func (x *references) knowsUse(c task.ChangedUse) bool {
+	referrers := resource.Referrers(resource.Target{Class: resource.ClassFacility, Name: string(c.Use.Node)})(x.index)
+	return c.Doc.Value != nil && slices.Contains(referrers, resource.Target{Class: nodeuse.Monitors, Name: c.Monitor})
 }
 
 // putFacility enters only a node or scope that refers to something, which most do not.

@@ -96,7 +96,7 @@ func (v *reviewer) update(ctx context.Context, r *task.Replica) error {
 			v.changedUnits = append(v.changedUnits, d.Name)
 		}
 		return examine(k, d)
-	})
+	}, nil)
 	if err != nil {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 
 // sharedMonitors views all monitors as the templates' plans need them. Nobody may change them.
 var sharedMonitors = &task.Shared[*task.View[[]monitoring.Monitor]]{New: func() *task.View[[]monitoring.Monitor] {
-	return task.WatchEach(monitoring.Monitors.Class, decodeMonitor)
+	return task.WatchMonitors(decodeMonitor, reviseMonitor)
 }}
 
 // decodeMonitor masks a monitor's secrets. It spares decoding the site's own, which then has only its name.
@@ -26,6 +26,12 @@ func decodeMonitor(d record.Doc) (monitoring.Monitor, error) {
 	err := json.Unmarshal(d.Value, &m)
 	resource.Mask(&m)
 	return m, err
+}
+
+func reviseMonitor(_ context.Context, _ *task.Replica, m monitoring.Monitor, c task.ChangedUse) (monitoring.Monitor, bool) {
+	resource.Mask(&c.Use)
+	m.SetUse(c.Use)
+	return m, m.On != "" // otherwise it has only its name
 }
 
 // unshared returns a copy of the shared monitors, which the caller may change.

@@ -26,29 +26,57 @@ func (e Editor) addPlanInputs(ctx context.Context, s *templates.Site, needsAgent
 // UseTemplate plans an intent and commits it in one entry.
 func (e Editor) UseTemplate(ctx context.Context, in templates.TemplateIntent) (out templates.TemplateOutcome, _ error) {
 	err := e.edit(ctx, func(ctx context.Context, repeated bool) (plan, error) {
-		x := e.Replica.Machine.Index()
-		planned, err := e.planIntent(ctx, x, &in)
-		out = planned.Outcome()
 		if repeated { // only the reply is needed, and a dropped template has no plan
+			planned, _ := e.planIntent(ctx, e.Replica.Machine.Index(), &in)
+			out = planned.Outcome()
 			return plan{}, nil
 		}
-		if err != nil {
-			return plan{}, err
+		p, isNarrow, err := e.planForOneNode(ctx, &in, &out)
+		if err != nil || isNarrow {
+			return p, err
 		}
-		draft := x.Edit()
-		var writes templates.Writes
-		if err := writes.Add(&planned, draft); err != nil {
-			return plan{}, err
-		}
-		p, differences, err := e.planSite(ctx, x, draft, &writes)
-		out.Differences = differences
-		return p, err
+		return e.planUse(ctx, &in, &out)
 	})
 	return out, err
 }
 
+// planForOneNode reports false if an intent has no narrow plan.
+func (e Editor) planForOneNode(ctx context.Context, in *templates.TemplateIntent, out *templates.TemplateOutcome) (none plan, isNarrow bool, _ error) {
+	id, err := e.soleNode(ctx, in)
+	if err != nil || id == "" {
+		return none, false, err
+	}
+	e = e.narrowedTo(id)
+	p, refusal := e.planUse(ctx, in, out)
+	if refusal != nil {
+		return none, false, nil //nolint:nilerr // the whole plan gives it, with positions in the whole monitor
+	}
+	if isNarrow, err = e.narrow(ctx, &p, out.Uses); err != nil || !isNarrow {
+		return none, false, err
+	}
+	out.ChangedUses, err = p.changedUses()
+	return p, true, err
+}
+
+// planUse plans an intent, and replaces out with what it does.
+func (e Editor) planUse(ctx context.Context, in *templates.TemplateIntent, out *templates.TemplateOutcome) (p plan, _ error) {
+	x := e.Replica.Machine.Index()
+	planned, err := e.planIntent(ctx, x, in)
+	*out = planned.Outcome()
+	if err != nil {
+		return p, err
+	}
+	draft := x.Edit()
+	var writes templates.Writes
+	if err := writes.Add(&planned, draft); err != nil {
+		return p, err
+	}
+	p, out.Differences, err = e.planSite(ctx, x, draft, &writes)
+	return p, err
+}
+
 func (e Editor) planIntent(ctx context.Context, x *node.Index, in *templates.TemplateIntent) (none templates.Plan, _ error) {
-	site, err := readSite(ctx, e.Replica, x)
+	site, err := e.readSite(ctx, x)
 	if err != nil {
 		return none, err
 	}
@@ -89,7 +117,7 @@ func (e Editor) editWithTemplates(ctx context.Context, x *node.Index, draft *nod
 	if unreadable != nil || !templates.Affects(draft, x, c) {
 		return none, unreadable
 	}
-	s, err := readSite(ctx, e.Replica, x)
+	s, err := e.readSite(ctx, x)
 	if err != nil {
 		return none, err
 	}

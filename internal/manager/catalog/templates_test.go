@@ -33,6 +33,7 @@ type owners struct {
 
 func newOwners(t *testing.T) *owners {
 	o := &owners{Solo: replicatest.NewSolo(t, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC))}
+	o.MarkMigrated(catalog.SplitUses)
 	commit := o.Commit
 	o.Commit = func(data []byte) error {
 		o.entries++

@@ -23,19 +23,20 @@ type templateSite struct {
 }
 
 // readSite reads the templates with their monitors and dependencies. Secrets are masked.
-func readSite(ctx context.Context, r *task.Replica, x *node.Index) (templateSite, error) {
+func (e Editor) readSite(ctx context.Context, x *node.Index) (templateSite, error) {
+	r := e.Replica
 	shared, err := sharedMonitors.Of(r).Get(ctx, r)
 	if err != nil {
 		return templateSite{}, err
 	}
-	monitors, err := unshared(ctx, r.Records(), shared)
+	monitors, err := unshared(ctx, e.records(), shared)
 	if err != nil {
 		return templateSite{}, err
 	}
 	return siteWith(ctx, r.Records(), x, monitors)
 }
 
-// viewSite is [readSite] for a caller that changes no monitor, and so can share them with others.
+// viewSite is [Editor.readSite] for a caller that changes no monitor, and so can share them with others.
 func viewSite(ctx context.Context, r *task.Replica, x *node.Index) (templateSite, error) {
 	monitors, err := sharedMonitors.Of(r).Get(ctx, r)
 	if err != nil {

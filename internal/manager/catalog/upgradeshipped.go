@@ -46,7 +46,7 @@ func upgradedRules(ctx context.Context, r record.Reader) ([]record.Doc, error) {
 
 // UpgradeChecks is the work of the migration. A template that fails holds up no other.
 func (e Editor) UpgradeChecks(ctx context.Context) (failed error) {
-	s, err := readSite(ctx, e.Replica, e.Replica.Machine.Index())
+	s, err := e.readSite(ctx, e.Replica.Machine.Index())
 	if err != nil {
 		return err
 	}
@@ -69,7 +69,7 @@ func (e Editor) upgradeTemplate(ctx context.Context, name string) (committed boo
 		return false, err
 	}
 	x := e.Replica.Machine.Index()
-	s, err := readSite(ctx, e.Replica, x)
+	s, err := e.readSite(ctx, x)
 	if err != nil {
 		return false, err
 	}

@@ -35,4 +35,5 @@ var Steps = []task.Migration{
 	rules.AcceptRelays,
 	catalog.UpgradeChecks,
 	catalog.UpgradePacks,
+	catalog.SplitUses,
 }

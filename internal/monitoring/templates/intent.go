@@ -1,6 +1,7 @@
 package templates
 
 import (
+	"encoding/json"
 	"slices"
 
 	"github.com/futago/futago/internal/alert"
@@ -51,6 +52,14 @@ type TemplateOutcome struct {
 	Added    int                 `json:"added,omitempty" doc:"How many of the monitors are new."`
 	// Differences are those of nodes and scopes, for the audit trail.
 	Differences []node.Difference `json:"-"`
+	// ChangedUses are also for the audit trail, if the intent has written only one node's uses.
+	ChangedUses []ChangedUse `json:"-"`
+}
+
+// ChangedUse has two versions of a monitor, with only one node's use and with masked secrets.
+type ChangedUse struct {
+	Monitor       string
+	Before, After json.RawMessage
 }
 
 // Outcome summarises the plan.

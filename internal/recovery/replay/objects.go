@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/nodeuse"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -70,6 +71,10 @@ func changedObjects(b *record.Batch) (what []string) {
 		return nil
 	}
 	for _, d := range b.Writes {
+		if d.Class == nodeuse.Class {
+			d.Class = nodeuse.Monitors
+			d.Name, _, _ = nodeuse.Cut(d.Name)
+		}
 		k := resource.Catalog{Kinds: kinds.All}.KindOf(d)
 		if k != nil {
 			what = append(what, whatObject(k, d.Name))

@@ -55,7 +55,7 @@ var Classes = []Declaration{
 	}},
 	{Undone, "Configuration.", []string{
 		"settings", "node", "scope", "node or scope", "calendar", "tzdata", "site", "credential", "directory", "oidc provider", "certificate", "endpoint",
-		"retention policy", "backup schedule", "monitor", "monitor template", "discovery", "dashboard", "display", "job queue", "job unit", "job",
+		"retention policy", "backup schedule", "monitor", "monitor use", "monitor template", "discovery", "dashboard", "display", "job queue", "job unit", "job",
 		"trigger", "group", "pair", "channel", "route", "silence", "dependency", "mib", "device profile", "event rule", "guest", "destination",
 		"migration", "template origins", "template version", "upgraded monitor", "dismissed offers", "log alert start",
 	}},

@@ -56,13 +56,23 @@ func outlineOf(doc record.Doc) (*monitorOutline, error) {
 	return o, nil
 }
 
+func reviseOutline(_ context.Context, _ *task.Replica, old *monitorOutline, c task.ChangedUse) (*monitorOutline, bool) {
+	next, relayed := *old, monitoring.NodeUse{Node: c.Use.Node}
+	if via, own := c.Use.Values["via"]; own {
+		relayed.Values = map[string]string{"via": via}
+	}
+	next.via.SetUse(relayed)
+	next.where.SetUse(monitoring.NodeUse{Node: c.Use.Node, Paused: c.Use.Paused})
+	return &next, true
+}
+
 // checks implements [alert.Checks].
 type checks struct {
 	on map[futago.FacilityID][]*monitorOutline
 }
 
 func watchChecks() *task.View[alert.Checks] {
-	outlines := task.WatchEach(monitoring.Monitors.Class, outlineOf)
+	outlines := task.WatchMonitors(outlineOf, reviseOutline)
 	return task.Watch(func(ctx context.Context, r *task.Replica, _ alert.Checks) (alert.Checks, error) {
 		list, err := outlines.Get(ctx, r)
 		c := &checks{on: map[futago.FacilityID][]*monitorOutline{}}

@@ -35,7 +35,7 @@ func omit(d record.Doc) (*eventrule.Compiled, error) {
 
 // watchConfig compiles each rule once.
 func watchConfig() *task.View[*eventrule.Config] {
-	rules, names, calendars := task.WatchObjects(safemode.Rules, compile, omit), WatchNames(), task.WatchCalendars()
+	rules, names, calendars := task.WatchObjects(safemode.Rules, compile, omit, nil), WatchNames(), task.WatchCalendars()
 	starts := task.Watch(func(ctx context.Context, r *task.Replica, _ map[string]eventrule.Start) (map[string]eventrule.Start, error) {
 		return eventrule.Starts(ctx, r.Records())
 	}, rules) // they are written in the same batch

@@ -72,11 +72,13 @@ type Derived struct {
 
 // Watch views the derived rules.
 func Watch() *task.View[Derived] {
-	each := task.WatchEach(monitoring.Monitors.Class, func(d record.Doc) (compiled *eventrule.Compiled, _ error) {
+	each := task.WatchMonitors(func(d record.Doc) (compiled *eventrule.Compiled, _ error) {
 		if rule, found := ruleOf(d.Value); found {
 			return eventrule.Compile(rule)
 		}
 		return compiled, nil
+	}, func(_ context.Context, _ *task.Replica, rule *eventrule.Compiled, _ task.ChangedUse) (*eventrule.Compiled, bool) {
+		return rule, true // it is the same for all nodes
 	})
 	return task.Watch(func(ctx context.Context, r *task.Replica, _ Derived) (Derived, error) {
 		d := Derived{starts: map[string]eventrule.Start{}}

@@ -18,6 +18,7 @@ import (
 	"github.com/futago/futago/internal/manager/safemode"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/replica/nodeuse"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/task"
@@ -79,6 +80,8 @@ type definition struct {
 	fault *futago.Fact
 	// ofNodes replace it on the nodes that have values of their own.
 	ofNodes map[futago.FacilityID]*definition
+	// stored has the documents of a monitor with uses. Safe mode knows the monitor by all of them.
+	stored nodeuse.Monitor
 	// withoutParts replaces it until the upgrade of checks, if it leaves optional parts open.
 	withoutParts *definition
 }
@@ -149,6 +152,9 @@ func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
 		revision, ofUses := sharedRevision(m), useRevisions(&m)
 		d := &definition{Policy: monitoring.NewPolicy(&m), revision: revision, err: resource.Open(&m, keys), object: safemode.Of(safemode.Monitors, doc)}
 		d.fault = faultOf(d)
+		if len(m.Uses) > 0 {
+			d.stored = nodeuse.Split(doc)
+		}
 		return d.withUses(ofUses, previous(&m)), nil
 	}
 	monitors = task.WatchObjects(safemode.Monitors, func(doc record.Doc) (*definition, error) {
@@ -157,7 +163,7 @@ func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
 			d.withoutParts, err = define(doc, false)
 		}
 		return d, err
-	}, suspended)
+	}, suspended, reviser(keys))
 	upgraded := watchUpgrades()
 	calendars, devices := task.WatchCalendars(), watchDeviceData(names)
 	credentials := task.WatchAll(record.Class[*monitoring.Credential](monitoring.Credentials.Class))

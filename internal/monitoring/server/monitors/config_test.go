@@ -10,8 +10,11 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/task/tasktest/replicatest"
 )
 
@@ -70,13 +73,16 @@ func describe(t *testing.T, c *config) (lines []string) {
 	for _, in := range c.instances {
 		_, enabled := in.definition.ForNode(c.nodes, in.node)
 		host := *in.host
-		lines = append(lines, fmt.Sprint(in, in.definition.revision, enabled, in.via, in.err, digest(in.assignment), digest(host), digest(in.policy.ThresholdsOf(""))))
+		lines = append(lines, fmt.Sprint(in, in.definition.revision, enabled, in.via, in.err, digest(in.assignment), digest(host), digest(in.policy.ThresholdsOf("")), in.policy.Interval(), resource.Secrets(&in.policy.Check)))
 		if c.find(in.target) != in {
 			t.Errorf("%s is not listed under its node", in)
 		}
 	}
 	for _, list := range c.byNode {
 		count += len(list)
+	}
+	for _, d := range c.definitions {
+		lines = append(lines, fmt.Sprint("monitor ", d.object.Revision, digest(d.Uses), len(d.ofNodes)))
 	}
 	for id, p := range c.plans {
 		lines = append(lines, fmt.Sprint("plan ", id, p.revision, digest(p.assignments)))
@@ -95,6 +101,9 @@ func TestFollowingEqualsFullLoad(t *testing.T) {
 		c := &config{nodes: node.New(nil, nil)}
 		for step := range 150 {
 			did := edits.Step()
+			if step%4 == 0 { // a load may follow several commits
+				did += ", " + edits.Step()
+			}
 			old := c
 			var ch change
 			var err error
@@ -124,5 +133,28 @@ func TestEditOfOneNodeExpandsNoOther(t *testing.T) {
 	s.Must(err)
 	if got := fmt.Sprint(ch.nodes, ch.added, ch.replaced); got != "[n2 n3] [a/n3 "+monitoring.AgentConnection+"/n3 b/n2] []" {
 		t.Error(got)
+	}
+}
+
+func TestOwnValueExpandsOnlyItsNode(t *testing.T) {
+	s, v := replicatest.NewSolo(t, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)), newViews(replicatest.Keys{}, watchNames())
+	s.MarkMigrated(catalog.SplitUses)
+	set := func(node string, slow futago.TemplateValue) {
+		values := futago.TemplateValues{"url": "http://web.test/", "slow_ms": slow}
+		_, err := s.Editor().UseTemplate(t.Context(), templates.TemplateIntent{Template: "web-site", Names: []string{node}, Values: values})
+		s.Must(err)
+	}
+	set("w1", "900")
+	set("w2", "900")
+	first, _, err := v.load(t.Context(), s.Replica(), &config{nodes: node.New(nil, nil)})
+	s.Must(err)
+	set("w2", "800")
+	second, ch, err := v.load(t.Context(), s.Replica(), first)
+	s.Must(err)
+	if got := fmt.Sprint(ch.nodes, ch.added, ch.replaced); got != "[w2] [web-page/w2] [web-page/w2]" {
+		t.Error(got)
+	}
+	if second.monitors["web-page"].usedBy("w1") != first.monitors["web-page"].usedBy("w1") {
+		t.Error("the use of w1 was loaded again")
 	}
 }

@@ -58,7 +58,7 @@ func union(lists ...[]futago.FacilityID) []futago.FacilityID {
 	return slices.Compact(all)
 }
 
-// affectedNodes returns those that have changed or have a changed monitor, the members of relays,
+// affectedNodes returns those that have changed or have a changed monitor or use, the members of relays,
 // and those with an instance that could not be prepared.
 func (c *config) affectedNodes(old *config) []futago.FacilityID {
 	lists := [][]futago.FacilityID{c.nodes.ChangesSince(old.nodes).Affected, old.unprepared}
@@ -69,7 +69,11 @@ func (c *config) affectedNodes(old *config) []futago.FacilityID {
 		places := map[futago.FacilityID]bool{}
 		for _, pair := range [][2]*config{{c, old}, {old, c}} {
 			for _, d := range pair[0].definitions {
-				if pair[1].monitors[d.Name] != d {
+				switch other := pair[1].monitors[d.Name]; {
+				case other == d:
+				case d.differsOnlyInUses(other):
+					lists = append(lists, d.nodesWithOtherUses(other))
+				default:
 					places[d.On] = true
 				}
 			}

@@ -151,7 +151,7 @@ func TestSimPanicEndsNoProcess(t *testing.T) {
 			s.Errorf("got %+v", n)
 		}
 
-		view := task.WatchObjects(safemode.Monitors, func(record.Doc) (string, error) { panic("in a compiler") }, func(record.Doc) (string, error) { return "omitted", nil })
+		view := task.WatchObjects(safemode.Monitors, func(record.Doc) (string, error) { panic("in a compiler") }, func(record.Doc) (string, error) { return "omitted", nil }, nil)
 		if got, err := view.Get(s.Context(), s.Replica()); err != nil || !slices.Equal(got, []string{"omitted"}) {
 			s.Errorf("got %v, %v", got, err)
 		}

@@ -86,6 +86,12 @@ func (c *Client) Write(sequence string, fill func(*record.Batch) error) {
 	}))
 }
 
+// MarkMigrated records that a step is done, as it is in a new cluster.
+func (c *Client) MarkMigrated(step task.Migration) {
+	c.Helper()
+	c.Write("migration", func(b *record.Batch) error { return record.Migrations.Put(b, step.Name, true) })
+}
+
 // Change validates and commits a change of declared objects, as the API does.
 func (c *Client) Change(k resource.Kind, change resource.Change) error {
 	_, err := c.Editor().Change(c.Context(), k, func(context.Context) (resource.Change, error) { return change, nil })

@@ -11,7 +11,9 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -30,7 +32,10 @@ type Edits struct {
 }
 
 // NewEdits returns the changes of a seed.
-func NewEdits(s *Solo, seed uint64) Edits { return Edits{s, rand.New(rand.NewPCG(seed, 0))} }
+func NewEdits(s *Solo, seed uint64) Edits {
+	s.MarkMigrated(catalog.SplitUses)
+	return Edits{s, rand.New(rand.NewPCG(seed, 0))}
+}
 
 // editForm is an object, in which <a|b> is one of a and b.
 type editForm struct {
@@ -53,11 +58,21 @@ var editForms = []editForm{
 	{kinds.Scopes, `{"id":"` + anyScope + `","nodes":["` + anyNode + `"]}`},
 	{monitoring.Monitors, `{"name":"m<1|2|3>","on":"` + anyPlace + `",<"cpu":{}|"agent":{}|"snmp":{"table":"interfaces"}><||,"disabled":true|,"calendar":"c1">}`},
 	{monitoring.Monitors, `{"name":"m<3|4>","on":"` + anyPlace + `","ping":{}` + anyVia + `<|,"overrides":[{"on":"s1","disabled":true}]|,"overrides":[{"on":"s2","thresholds":{"latency_ms":{"warning":5}}}]>}`},
+	{monitoring.Monitors, `{"name":"m5","on":"` + anyPlace + `","ping":{},"uses":[{"node":"<n1|n3>","paused":true}<|,{"node":"n2","values":{"every":"<5s|6s>"}}>]}`},
 	{monitoring.Credentials, `{"name":"k<1|2>","snmp":{"community":"<public|private>"}}`},
 	{kinds.Calendars, `{"name":"c1","time_zone":"<UTC|Asia/Tokyo>"}`},
 	{alert.Silences, `{"name":"q<1|2|3>","until":"2100-01-01T00:00:00Z",<"on":["n1"]|"on":["s1","n2"]|"alerts":["m1"]|"alerts":["m[12]"]|"units":["u*"]>}`},
 	{kinds.JobUnits, `{"id":"u<1|2>",<|"variables":[{"name":"v","ask":"Which?"}],>"jobs":[{"id":"<a|b>","on":"` + anyPlace + `","run":{"command":"<true|false; true|echo $HOME>"}}<|,{"id":"c","start":{"unit":"u1","job":"a"}}>]}`},
 	{kinds.Triggers, `{"name":"t<1|2|3>","start":{"unit":"u<1|2>"},<"schedule":{"cron":"0 3 * * *"}|"schedule":{"cron":"0 4 * * *","calendar":"c1"}|"event":{"from":["s1"]}|"file":{"on":"s1","path":"/in/*"}><||,"disabled":true>}`},
+}
+
+// useForms are the intents for one web site.
+var useForms = []string{
+	`"values":{"url":"http://web.test/"<|,"slow_ms":"900"|,"slow_ms":"1000">}`,
+	`"values":{"url":"http://web.test/",<"every":"10s"|"every":"20s"|"contains":"Shop">}<|,"replace":true>`,
+	`"values":{"url":"http://web.test/"},"http":{<|"user":"u","password":"open sesame"|"headers":{"X-Api-Key":"another one"}>}`,
+	`"unset":["<slow_ms|every>"]`,
+	`"action":"<pause|pause|resume|resume|drop>"`,
 }
 
 var choice = regexp.MustCompile(`<[^>]*>`)
@@ -67,11 +82,14 @@ func (e Edits) Step() string {
 	e.solo.Helper()
 	var err error
 	for range 100 {
+		if e.rand.IntN(3) == 0 {
+			in := e.Intent()
+			if _, err = e.solo.Editor().UseTemplate(e.solo.Context(), in); err == nil {
+				return fmt.Sprintf("intent %+v", in)
+			}
+		}
 		form := editForms[e.rand.IntN(len(editForms))]
-		doc := choice.ReplaceAllStringFunc(form.text, func(options string) string {
-			list := strings.Split(strings.Trim(options, "<>"), "|")
-			return list[e.rand.IntN(len(list))]
-		})
+		doc := e.choose(form.text)
 		removes := e.rand.IntN(6) == 0
 		if err = e.commit(form.kind, json.RawMessage(doc), removes); err == nil {
 			return fmt.Sprintf("%s %s (removal: %t)", form.kind.Describe().Name, doc, removes)
@@ -79,6 +97,20 @@ func (e Edits) Step() string {
 	}
 	e.solo.Must(err)
 	return ""
+}
+
+// Intent returns a change of one web site, which may be refused.
+func (e Edits) Intent() (in templates.TemplateIntent) {
+	doc := e.choose(`{"template":"web-site","names":["` + anyNode + `"],` + useForms[e.rand.IntN(len(useForms))] + `}`)
+	e.solo.Must(json.Unmarshal([]byte(doc), &in))
+	return in
+}
+
+func (e Edits) choose(form string) string {
+	return choice.ReplaceAllStringFunc(form, func(options string) string {
+		list := strings.Split(strings.Trim(options, "<>"), "|")
+		return list[e.rand.IntN(len(list))]
+	})
 }
 
 func (e Edits) commit(k resource.Kind, doc json.RawMessage, removes bool) error {
