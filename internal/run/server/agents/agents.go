@@ -195,6 +195,7 @@ type session struct {
 	mixed    bool          // one was held for a random time, see arrive
 	offset   time.Duration // its clock minus ours
 	timed    bool          // offset was measured
+	clock    clockReading  // the offset that its status shows
 	serves   []futago.FacilityID
 	served   []futago.FacilityID // before, and no more
 	problem  string
@@ -320,6 +321,7 @@ func (l *List) arrive(v *visit, a futago.Agent, p futago.AgentPoll, from netip.A
 	s.agent, s.poll, s.from, s.last, s.woken = a, p, from, now, time.Time{}
 	if !old {
 		s.offset, s.timed = p.Now.Sub(l.now()), true
+		s.clock.add(s.offset, now)
 	}
 	l.assign(s, serves, problem)
 	s.polls++

@@ -12,6 +12,27 @@ func (l *List) now() time.Time {
 	return l.o.Now()
 }
 
+const (
+	// readingLife is how long a reading stands against lower ones.
+	readingLife = 10 * time.Minute
+	// clockStep is the least fall from one reading to the next that counts as a change of the clock.
+	clockStep = time.Second
+)
+
+// clockReading is the best recent measurement of an agent's clock offset.
+// A poll's time in transit and in queues lowers the offset, so the highest is the most accurate.
+type clockReading struct {
+	offset time.Duration
+	at     time.Time
+}
+
+func (r *clockReading) add(offset time.Duration, now time.Time) {
+	isOutdated := now.Sub(r.at) > readingLife || r.offset-offset >= clockStep
+	if isOutdated || offset >= r.offset {
+		*r = clockReading{offset, now}
+	}
+}
+
 // skew is zero for an offset that a delayed poll could explain.
 func (s *session) skew() time.Duration {
 	if s.offset.Abs() <= clockTolerance || s.poll.Now.IsZero() {

@@ -207,7 +207,7 @@ func (l *List) status(a futago.Agent, sharedNames func() map[string]bool) futago
 		return st
 	}
 	p := &s.poll
-	st.Connected, st.Since, st.Address, st.ClockOffset = !s.missed, s.since.UTC(), s.from, futago.Duration(s.offset.Round(time.Millisecond))
+	st.Connected, st.Since, st.Address, st.ClockOffset = !s.missed, s.since.UTC(), s.from, futago.Duration(s.clock.offset.Round(time.Millisecond))
 	st.HostNames, st.Addresses, st.Version, st.Platform, st.StartedAt = p.HostNames, p.Addresses, p.Version, p.Platform, p.StartedAt
 	st.Serves, st.Capabilities = s.serves, capability.Of(p)
 	if s.missed {
