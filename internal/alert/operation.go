@@ -85,6 +85,17 @@ func (r *Request) changes(a *Alert) bool {
 	return r.Action != ActionUnack || a.Ack != nil
 }
 
+// repeatsAck reports whether the request's user has acknowledged an open alert in the same way already.
+// That of a [PartCondition] may have new peers to cover.
+func (r *Request) repeatsAck(a *Alert) bool {
+	if r.Action != ActionAck || r.For > 0 || a.Ack == nil || !a.Open() || a.Condition != "" {
+		return false
+	}
+	a.NameAcknowledger()
+	wanted := Ack{Owner: cmp.Or(r.Owner, r.By), By: a.Ack.By, Comment: r.Comment, At: a.Ack.At, ByLink: r.ByLink}
+	return *a.Ack == wanted && a.Ack.Author() == r.By
+}
+
 // Targets returns the alerts that the request has yet to change, and how many it has changed already.
 func (r *Request) Targets(ctx context.Context, from record.Reader) (list []Alert, done int, _ error) {
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(r.IDs))) {
@@ -94,6 +105,7 @@ func (r *Request) Targets(ctx context.Context, from record.Reader) (list []Alert
 			return nil, 0, err
 		case r.Done(&a):
 			done++
+		case r.repeatsAck(&a):
 		case r.changes(&a):
 			list = append(list, a)
 		case len(r.IDs) == 1 && !a.Open():
@@ -172,7 +184,7 @@ func (s *State) operate(a *Alert, now time.Time, r Request) {
 	case ActionUnsilence:
 		text = "silence ended by " + r.By
 	case ActionResolve:
-		text = "closed by " + r.By
+		text = "resolved by " + r.By
 		s.closeUnsignalled(a, now, Closed, alertfact.ClosedByHand.New())
 		s.noteClosing(a, now, r)
 	}
