@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -215,6 +216,9 @@ func declared(k resource.Kind) collection {
 		putOne = offeringRoute(putOne)
 	case alert.Silences.Class:
 		putOne, remove = offeringCalendar(putOne), removingCalendar(remove)
+		patch.finish = dropAuthorOfOldComment
+	case kinds.Calendars.Class:
+		putOne = closingDates(putOne)
 	}
 	return collection{
 		patch:   patch,

@@ -70,7 +70,7 @@ func putNodes(ctx context.Context, w write, nodes []NodeView) (Imported, error) 
 			if err != nil {
 				return err
 			}
-			if err := addScopes(e, x, nodes...); err != nil {
+			if err := addScopes(e, x, nil, nodes...); err != nil {
 				return err
 			}
 		}

@@ -47,7 +47,7 @@ func forwardsUnasked(ctx context.Context) bool {
 // count series, run a check or transfer leadership.
 func needsLeader(r *http.Request) bool {
 	switch r.URL.Path {
-	case timeseries.UsagePath, timeseries.DeletePath, monitoring.TestPath, device.WalkPath, "/api/v1/switch", groupsPath + "/" + futago.ManagersGroup + "/operations":
+	case additionsPath, timeseries.UsagePath, timeseries.DeletePath, monitoring.TestPath, device.WalkPath, "/api/v1/switch", groupsPath + "/" + futago.ManagersGroup + "/operations":
 		return true
 	}
 	callURL := strings.HasPrefix(r.URL.Path, monitoring.Monitors.Path()+"/") && strings.HasSuffix(r.URL.Path, "/url")
@@ -65,9 +65,11 @@ func (a *API) forwarded(ctx huma.Context) bool {
 	}
 	b := a.o.Services.Cluster
 	if wantsForwarding(r) {
-		if failure := b.ForwardChange(ctx.Context(), w, r, c.local); futago.CodeOf(failure) != futago.CodeIncompatible {
+		reply := &leaderReply{ResponseWriter: w}
+		if failure := b.ForwardChange(ctx.Context(), reply, r, c.local); futago.CodeOf(failure) != futago.CodeIncompatible {
 			err, draftOf(ctx.Context()).skip = failure, failure == nil
 		}
+		a.sendRefusal(r, reply)
 	}
 	if err != nil {
 		a.refuse(ctx, err)

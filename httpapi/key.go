@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
+	"encoding/base32"
 	"encoding/hex"
 	"encoding/json"
 	"hash"
@@ -43,6 +44,15 @@ type requestKey struct {
 	dryRun bool
 	// repeated says that the request has taken effect before.
 	repeated bool
+}
+
+// derive returns a secret for one purpose, which is the same for each repetition of the request.
+func (k *requestKey) derive(purpose string) string {
+	const length = 26 // 130 bits
+	mac := hmac.New(sha256.New, k.secret)
+	writeFramed(mac, purpose)
+	writeFramed(mac, string(k.claim.Request[:]))
+	return base32.StdEncoding.EncodeToString(mac.Sum(nil))[:length]
 }
 
 type requestKeyKey struct{}

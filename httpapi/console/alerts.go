@@ -41,7 +41,7 @@ func alertColumns(now time.Time) []column[*alertRow] {
 		{Key: "node", Title: "Node", Text: func(a *alertRow) string { return a.Node }},
 		{Key: "name", Title: "Alert", Text: func(a *alertRow) string { return a.Name }},
 		{Key: "key", Text: func(a *alertRow) string { return a.Key }},
-		{Key: "message", Title: "Message", Class: "wide-only", Text: func(a *alertRow) string { return a.Message }, Said: (*alertRow).Gist},
+		{Key: "message", Title: "Message", Class: "wide-only", Text: func(a *alertRow) string { return a.Message }, Said: (*alertRow).Said},
 		{Key: "state", Title: "State", Translated: true, Text: func(a *alertRow) string { return a.Status }},
 		{Key: "handling", Translated: true, Text: func(a *alertRow) string { return a.Handling }, NotExported: true},
 		{Key: "owner", Text: func(a *alertRow) string { return a.Ack.Owner }},

@@ -77,7 +77,7 @@ func TestProblemLeavesOutCommands(t *testing.T) {
 		heading, background string
 	}{
 		{failed, "job load failed", "business day 2027-03-01"},
-		{fact.Sentence("no agent is connected; see futago agents"), "no agent is connected", ""},
+		{alertfact.AgentUnseen.New(nil), "no agent is connected", ""},
 		{fact.Output(plugin), plugin, ""},
 		{fact.Output("first\nsecond"), "first", "first\nsecond"},
 		{alertfact.Failover.New("a", "b", nil, fact.Sentence("manager b took over"), nil), "manager b took over", ""},

@@ -161,7 +161,7 @@ func (c *console) groupPage(w http.ResponseWriter, r *http.Request, who Caller) 
 			return err
 		}
 		for _, s := range list {
-			b.Steps = append(b.Steps, groupStep{At: s.At, What: gist(s.String())})
+			b.Steps = append(b.Steps, groupStep{At: s.At, What: briefSwitch(s)})
 		}
 		return show()
 	}
@@ -202,4 +202,13 @@ func (c *console) operateGroup(w http.ResponseWriter, r *http.Request, _ Caller)
 // Said returns the result of one of the group's monitors as a fact, so that only Futago's own is translated.
 func (g groupRow) Said(monitor, result string) *futago.Fact {
 	return groupfact.MonitorSaid(&g.Group, monitor, result)
+}
+
+// briefSwitch describes a switch with its whole duration, instead of that of each phase.
+func briefSwitch(s futago.Switch) string {
+	text := futago.Switch{From: s.From, To: s.To, Cause: s.Cause, Detail: s.Detail}.String()
+	if s.Total() <= 0 {
+		return text
+	}
+	return text + ", in " + span(s.Total().D())
 }

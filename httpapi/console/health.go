@@ -109,14 +109,8 @@ func (a *alertRow) Acceptable() bool {
 	return a.Registered && (fact.Find(a.Fact, alertfact.OtherDevice) != nil || fact.Find(a.Fact, alertfact.UnverifiedDevice) != nil)
 }
 
-// Gist returns the message as a list shows it.
-func (a *alertRow) Gist() *futago.Fact {
-	said := alert.Said(a.Source, a.Message, a.Fact)
-	if a.Message != "" && said.Code == fact.Sentence(a.Message).Code {
-		return fact.Sentence(gist(a.Message))
-	}
-	return said
-}
+// Said returns its message for translation.
+func (a *alertRow) Said() *futago.Fact { return alert.Said(a.Source, a.Message, a.Fact) }
 
 func alertRowOf(a *alert.Alert, registered bool) *alertRow {
 	row := &alertRow{ID: a.ID, Subject: a.Shown(), Problem: a.LastProblem(), Since: a.Since, Status: a.Status(), Silenced: a.Silenced(), Registered: registered}

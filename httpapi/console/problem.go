@@ -51,8 +51,8 @@ func firstStatement(language *fact.Language, f *futago.Fact) (line string, whole
 	if len(list) == 0 {
 		list = []*futago.Fact{f}
 	}
-	text := marking(language, (*fact.Language).Statement)(list[0])
-	line, _, more := strings.Cut(withoutHint(list[0], text), "\n")
+	text := marking(language.OnPage(), (*fact.Language).Statement)(list[0])
+	line, _, more := strings.Cut(text, "\n")
 	if letters := []rune(line); len(letters) > maxHeading {
 		return string(letters[:maxHeading]) + "…", false
 	}
@@ -69,12 +69,12 @@ func problemIn(language *fact.Language) func(*futago.Fact) string {
 
 // backgroundIn returns the template function background, which says what the heading has left out.
 func backgroundIn(language *fact.Language) func(*futago.Fact) string {
-	text := marking(language, (*fact.Language).Text)
+	text := marking(language.OnPage(), (*fact.Language).Text)
 	return func(f *futago.Fact) string {
 		var parts []string
 		_, whole := firstStatement(language, f)
 		for i, statement := range statementsOf(f) {
-			part := withoutHint(statement, text(statement))
+			part := text(statement)
 			if i == 0 && whole {
 				part = adviceOf(language, statement)
 			}

@@ -44,6 +44,14 @@ func (r *jobRow) FailedOn() (nodes []futago.FacilityID) {
 	return nodes
 }
 
+// Remark is its Detail, unless its only run has exited without one. The detail then only names that node.
+func (r *jobRow) Remark() string {
+	if len(r.Runs) == 1 && r.Reason == futago.JobRan && len(r.FailedOn()) == 1 && r.Runs[0].Detail == "" {
+		return ""
+	}
+	return r.Detail
+}
+
 // failuresOf lists failures before warnings, and the earliest first.
 func failuresOf(all []*jobRow) []*jobRow {
 	list := slices.DeleteFunc(slices.Clone(all), func(j *jobRow) bool { return !j.failed() })

@@ -28,7 +28,6 @@ var funcs = template.FuncMap{
 	"plain":      plain,
 	"prose":      prose,
 	"verdict":    verdict,
-	"gist":       gist,
 	"limit":      limitText,
 	"oneLine":    oneLine,
 	"raw":        raw,

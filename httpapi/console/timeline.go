@@ -34,6 +34,9 @@ type timelineRow struct {
 	Act string
 }
 
+// endsByHand reports whether it is the last line of an alert that an operator has resolved.
+func (e *timelineRow) endsByHand() bool { return e.ByHand && e.State == string(alert.Removed) }
+
 // Said returns its text for translation. A person's or a device's text stays as it is.
 func (e *timelineRow) Said() *futago.Fact {
 	switch {
@@ -41,8 +44,10 @@ func (e *timelineRow) Said() *futago.Fact {
 		return fact.Edit(e.Fact, dropControls)
 	case fact.Known(e.Fact):
 		return e.Fact
+	case e.endsByHand():
+		return nil
 	case e.Kind == timeline.Alert:
-		return legacyLine(e.Source, e.Text)
+		return alert.Said(e.Source, e.Text, nil)
 	case e.Kind == timeline.Note, e.Kind == timeline.Failover:
 		return nil
 	}
@@ -62,7 +67,7 @@ func (e *timelineRow) Word() string {
 	switch {
 	case e.Kind == timeline.Failover, e.Parts != nil:
 		return "" // its text says it
-	case e.ByHand && e.State == string(alert.Removed):
+	case e.endsByHand():
 		return "resolved"
 	case e.Kind != timeline.Alert && e.State == "removed":
 		return "deleted"
@@ -73,7 +78,7 @@ func (e *timelineRow) Word() string {
 // Look is the colour of its state.
 func (e *timelineRow) Look() string {
 	switch {
-	case e.ByHand && e.State == string(alert.Removed):
+	case e.endsByHand():
 		return "dim"
 	case e.Kind == timeline.Alert:
 		return priorityLook(alert.Priority(e.State))
@@ -145,8 +150,8 @@ func (c *console) readTimeline(r *http.Request, q timeline.Query) *timelineList 
 		node, registered := x.Node(futago.FacilityID(e.Node))
 		row := &timelineRow{Entry: e, Own: q.Alert != 0 && e.Alert == q.Alert, Registered: registered, NodeName: node.Name}
 		row.Act = words.act(e.Parts)
-		if q.ByRequest {
-			row.reword()
+		if q.ByRequest && row.endsByHand() {
+			row.Text, row.Fact = "Resolved by hand. No recovery was observed.", nil
 		}
 		list.Rows = append(list.Rows, row)
 	}

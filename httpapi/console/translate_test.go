@@ -24,7 +24,8 @@ func TestAlertListTranslatesOnlyOwnText(t *testing.T) {
 		{plugin, fact.Output(plugin), plugin},
 		{plugin, nil, plugin}, // as an earlier version stored it
 		{fact.Text(full), full, "ディスク /data の使用率が 94% です"},
-		{"try again; see futago agents", fact.Sentence("try again; see futago agents"), "<bdi>もう一度お試しください</bdi>"},
+		{"try again", fact.Sentence("try again"), "<bdi>もう一度お試しください</bdi>"},
+		{fact.Text(alertfact.AgentUnseen.New(nil)), alertfact.AgentUnseen.New(nil), "<bdi>エージェントが接続していません</bdi>"},
 	} {
 		a := alert.Alert{Source: alert.FromMonitor, Name: "workers", Priority: alert.Critical, Message: c.message, Fact: c.f}
 		var page strings.Builder

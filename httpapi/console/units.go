@@ -36,8 +36,11 @@ type unitBody struct {
 	// Refused is why a session was not started.
 	Refused *futago.Error
 	// Day is the business day to start, or "" for the present.
-	Day  string
-	Owed []owedRow
+	Day string
+	// On has the nodes and scopes that the start is narrowed to, as they were typed. HasScopes says that it can be.
+	On        string
+	HasScopes bool
+	Owed      []owedRow
 }
 
 // question is a variable that whoever starts a session is asked for.
@@ -114,6 +117,24 @@ func startOf(unit futago.JobID, v url.Values) futago.JobStart {
 	return s
 }
 
+// narrowing reads the nodes of a start. Only an empty field means all of them.
+func narrowing(text string) ([]futago.FacilityID, error) {
+	on := placesIn(text)
+	if on == nil && text != "" {
+		return nil, futago.Errorf(futago.CodeInvalid, "there is no node or scope %q", text)
+	}
+	return on, nil
+}
+
+// hasScopes reports whether a job may run on a scope: that is, on anything but one known node.
+func (c *console) hasScopes(ctx context.Context, top *futago.Job) bool {
+	x, err := c.o.Services.Nodes.Repository(ctx)
+	return err != nil || batch.First(top, func(j *futago.Job) bool {
+		_, isNode := x.Node(futago.FacilityID(j.On))
+		return j.Start != nil || j.On != "" && !isNode
+	}) != nil
+}
+
 func (c *console) unitPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	v := r.URL.Query()
 	b, err := c.unit(r.Context(), r, formatterOf(w), futago.JobID(chi.URLParam(r, "id")), v)
@@ -134,9 +155,13 @@ func (c *console) unitPage(w http.ResponseWriter, r *http.Request, who Caller) e
 	return c.show(w, r, "unit", page{Name: string(b.ID), Nav: "/jobs", Caller: who, Body: b, unitTriggers: b.Triggers})
 }
 
-// plan returns what a start would do at a time. That of a business day is its dry run, which knows the day's time.
+// plan returns what a start would do at a time. That of a business day or of some nodes is its dry run.
 func (c *console) plan(ctx context.Context, who Caller, b *unitBody, start futago.JobStart, at time.Time) ([]futago.JobStep, error) {
-	if b.Day == "" {
+	on, err := narrowing(b.On)
+	if err != nil {
+		return nil, err
+	}
+	if b.Day == "" && on == nil {
 		return c.o.Services.Jobs.PlanJobs(ctx, start, at)
 	}
 	for _, q := range b.Questions {
@@ -144,7 +169,7 @@ func (c *console) plan(ctx context.Context, who Caller, b *unitBody, start futag
 			start.Variables[q.Name] = "{{" + q.Name + "}}" // no address has the answer
 		}
 	}
-	out, err := c.o.Services.Jobs.StartDays(ctx, service.Actor{Name: who.Name, Request: new(resource.Request)}, batch.BusinessDays{JobStart: start, Day: b.Day, DryRun: true})
+	out, err := c.o.Services.Jobs.StartDays(ctx, service.Actor{Name: who.Name, Request: new(resource.Request)}, batch.BusinessDays{JobStart: start, Day: b.Day, On: on, DryRun: true})
 	if err != nil {
 		return nil, err
 	}
@@ -156,7 +181,7 @@ func (c *console) unit(ctx context.Context, r *http.Request, f formatter, id fut
 		return b, err
 	}
 	b.Questions, b.Part, b.Defs = questionsOf(&b.JobUnit, given), futago.JobID(typed(given.Get("part"))), f.define(&b.Job, 0)
-	b.Day = typed(given.Get("day"))
+	b.Day, b.On = typed(given.Get("day")), typed(given.Get("on"))
 	if r.Header.Get(partHeader) == "situation" {
 		return b, nil
 	}
@@ -170,6 +195,7 @@ func (c *console) unit(ctx context.Context, r *http.Request, f formatter, id fut
 	b.Triggers, b.Zone = triggers[id], c.localNow(r).Location()
 	if r.Header.Get(partHeader) == "" {
 		b.Maps = jobMaps(&b.Job, func(job futago.JobID) boxLook { return boxLook{Link: "#job-" + string(job)} })
+		b.HasScopes = c.hasScopes(ctx, &b.Job)
 	}
 	if b.Recent, err = c.recentSessions(ctx, id, shownSessions); err == nil && r.Header.Get(partHeader) != "of-unit" {
 		b.Grid, err = c.runGrid(ctx, b.Recent, b.Defs[1:])
@@ -222,6 +248,9 @@ func (c *console) start(w http.ResponseWriter, r *http.Request, who Caller) erro
 	ctx, cancel := context.WithTimeout(r.Context(), changeLimit)
 	defer cancel()
 	req := batch.BusinessDays{JobStart: startOf(id, r.PostForm), Day: typed(r.PostForm.Get("day"))}
+	if req.On, err = narrowing(typed(r.PostForm.Get("on"))); err != nil {
+		return err
+	}
 	session, err := c.startSession(ctx, w, r, by, req)
 	if futago.CodeOf(err) == futago.CodeInvalid {
 		b, e := c.unit(ctx, r, formatterOf(w), id, r.PostForm)

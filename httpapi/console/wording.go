@@ -17,7 +17,7 @@ func oneLine(text string) string { return strings.Join(strings.Fields(text), " "
 // verdict returns the message of a check for a list. One without a fact is Futago's own.
 func verdict(message string, f *futago.Fact) *futago.Fact {
 	if f == nil {
-		return fact.Sentence(gist(message))
+		return fact.Sentence(message)
 	}
 	return alert.Said(alert.FromMonitor, message, f)
 }

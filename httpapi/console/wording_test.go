@@ -1,12 +1,16 @@
 package console
 
-import "testing"
+import (
+	"testing"
+	"time"
+
+	"github.com/futago/futago/internal/futago"
+)
 
 func TestWording(t *testing.T) {
 	for _, c := range [][2]string{
-		{gist("no agent is connected; see futago agents"), "no agent is connected"},
-		{gist("b took over: detect 200.7 + elect 7.1 + barrier 38.8 = 246.6 ms"), "b took over, in 246.6 ms"},
-		{gist("error: a = b; see the log"), "error: a = b; see the log"},
+		{briefSwitch(futago.Switch{To: "b", Detect: futago.Duration(200 * time.Millisecond), Elect: futago.Duration(46 * time.Millisecond)}), "manager b took over, in 246 ms"},
+		{briefSwitch(futago.Switch{To: "b", Detail: "check: a + barrier = b"}), "manager b took over (check: a + barrier = b)"},
 		{string(prose("one\r\n<two>")), "<bdi>one &lt;two&gt;</bdi>"},
 		{japanese().duration("29 d 23 h"), "29 日 23 時間"},
 		{japanese().state("withheld: silence alert-269"), "通知なし: 抑止 alert-269"},

@@ -296,6 +296,23 @@ components:
           maxLength: 256
           type: string
       type: object
+    AddedNode:
+      properties:
+        call_url:
+          $ref: "#/components/schemas/DisplayLink"
+          description: If it is missing, a warning says why, and the monitor's own route can create it.
+        differences:
+          items:
+            $ref: "#/components/schemas/Difference"
+          type:
+            - array
+            - "null"
+        dry_run:
+          description: Nothing was changed.
+          type: boolean
+      required:
+        - differences
+      type: object
     AddressStatus:
       properties:
         address:
@@ -9785,6 +9802,9 @@ components:
     NodeAddition:
       additionalProperties: false
       properties:
+        call_url:
+          description: Also create the URL of that call monitor. A repetition with the same key returns the same URL.
+          type: boolean
         expects_agent:
           description: Its agent is about to be installed, so give no warning about that.
           type: boolean
@@ -9793,6 +9813,12 @@ components:
           description: A new monitor to create with it.
         node:
           $ref: "#/components/schemas/NodeView"
+        scope_names:
+          additionalProperties:
+            type: string
+          description: The names of the scopes that it creates, by ID.
+          maxProperties: 100
+          type: object
         silence:
           $ref: "#/components/schemas/AlertSilence"
           description: A silence to set with it, as for the time of the installation.
@@ -13783,6 +13809,7 @@ components:
           description: Replace all values of a node, or rewrite the monitors of a scope.
           type: boolean
         template:
+          description: Required, except to resume every paused use of one node.
           examples:
             - ping
           maxLength: 64
@@ -13810,7 +13837,6 @@ components:
           maxProperties: 50
           type: object
       required:
-        - template
         - names
       type: object
     TemplatesTemplateOutcome:
@@ -15040,6 +15066,14 @@ components:
         again:
           description: Run every job of the current unit, also those that are done or unknown.
           type: boolean
+        also:
+          description: "For waive: further pieces of work. All are waived, or none. The reply describes the first."
+          items:
+            type: string
+          maxItems: 999
+          type:
+            - array
+            - "null"
         as_is:
           description: Use the work's file although it has changed in place since it arrived, or run without it if it is gone or replaced.
           type: boolean
@@ -17063,6 +17097,16 @@ paths:
           name: create
           schema:
             type: boolean
+        - description: Also close up to 100 dates, such as 2027-05-03,2027-05-04. Each loses its own hours and its night. The night of the day before stays.
+          in: query
+          name: close
+          schema:
+            type: string
+        - description: The note of those dates.
+          in: query
+          name: close_note
+          schema:
+            type: string
         - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
@@ -17188,6 +17232,16 @@ paths:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Also close up to 100 dates, such as 2027-05-03,2027-05-04. Each loses its own hours and its night. The night of the day before stays.
+          in: query
+          name: close
+          schema:
+            type: string
+        - description: The note of those dates.
+          in: query
+          name: close_note
+          schema:
             type: string
         - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
@@ -34368,7 +34422,7 @@ paths:
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/Imported"
+                $ref: "#/components/schemas/AddedNode"
             application/vnd.futago.report+json:
               schema:
                 $ref: "#/components/schemas/EffectReport"

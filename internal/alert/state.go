@@ -296,13 +296,25 @@ func (s *State) touch(a *Alert) {
 	s.capacity.weigh(a)
 }
 
+// stateSeparator ends the state in a line of a signal. No state contains it.
+const stateSeparator = ": "
+
 // logSignal adds a signal's message to an alert's history, after the state that it has brought.
 func (s *State) logSignal(a *Alert, now time.Time, state string, sig Signal) {
 	var f *futago.Fact
 	if sig.Fact != nil {
 		f = alertfact.Line.New(fact.Sentence(state), sig.Fact)
 	}
-	s.logFact(a, now, state+": "+sig.Message, f).Priority = cmp.Or(sig.Priority, a.Priority)
+	s.logFact(a, now, state+stateSeparator+sig.Message, f).Priority = cmp.Or(sig.Priority, a.Priority)
+}
+
+// Said returns the fact of a line, or nil. A signal without a fact is stored only once, as the text after its state.
+func (e *Entry) Said(source Source) *futago.Fact {
+	if e.Fact != nil || e.Priority == "" {
+		return e.Fact
+	}
+	state, message, _ := strings.Cut(e.Text, stateSeparator)
+	return alertfact.Line.New(fact.Sentence(state), Said(source, message, nil))
 }
 
 // log adds a line to an alert's history, dropping the oldest but the first to make room.

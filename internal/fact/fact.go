@@ -30,6 +30,8 @@ type Kind struct {
 	Japanese, JapaneseAdvice string
 	// Brief, if set, replaces the statement in the subject of a message, which names the node and the item itself.
 	Brief, JapaneseBrief string
+	// See, if set, is the command that shows more. It follows the statement, except on a page.
+	See string
 }
 
 // kinds is written only by package initialisers.

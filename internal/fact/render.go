@@ -20,6 +20,8 @@ type Language struct {
 	Sentence func(string) string
 	// Member names a member of the cluster.
 	Member func(futago.MemberID) string
+	// See points to a [Kind.See]. If it is nil, that is left out.
+	See func(command string) string
 	// Comma joins the items of a list, and Semicolon statements.
 	Comma, Semicolon string
 
@@ -37,6 +39,7 @@ var English = &Language{
 		}
 		return "manager " + string(m)
 	},
+	See:       func(command string) string { return "see " + command },
 	Comma:     ", ",
 	Semicolon: "; ",
 }
@@ -49,6 +52,12 @@ func Statement(f *futago.Fact) string { return English.Statement(f) }
 
 // Advice renders only a fact's advice, in English.
 func Advice(f *futago.Fact) string { return English.Advice(f) }
+
+// OnPage returns the language without its pointers to commands.
+func (l Language) OnPage() *Language {
+	l.See = nil
+	return &l
+}
 
 // Advice renders only a fact's advice.
 func (l *Language) Advice(f *futago.Fact) string {
@@ -119,6 +128,9 @@ func (l *Language) render(f *futago.Fact) (statement, advice string) {
 		return f.Code, ""
 	}
 	statement, advice = l.Texts(kinds[f.Code])
+	if command := kinds[f.Code].See; command != "" && l.See != nil {
+		statement += l.Semicolon + l.See(command)
+	}
 	e := expansion{Language: l, fact: f}
 	return e.expand(statement), e.expand(advice)
 }

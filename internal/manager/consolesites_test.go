@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/cluster/member"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/test/browsertest"
 )
 
@@ -228,9 +229,13 @@ func TestConsoleWorkOfAUnit(t *testing.T) {
 	c.Click("[data-unit=load] button", "Retry all")
 	c.Click("#confirm button", "Yes")
 	c.seeExactly(".unit-work b", "send")
-	c.Menu("[data-unit=send]", "button", "Waive all")
-	c.Click("#confirm button", "Yes")
-	c.See(".empty", "No work is unfinished")
+	first := replyOf[[]work.UnfinishedWork](c.admin, "work?unit=send")[0].ID
+	c.admin.do(404, "POST", "work/"+first+"/operate", `{"verb":"waive","also":["absent"]}`)
+	c.sendsOnly("POST work/"+first+"/operate", func() {
+		c.Menu("[data-unit=send]", "button", "Waive all")
+		c.Click("#confirm button", "Yes")
+		c.See(".empty", "No work is unfinished")
+	})
 	loaded, err := os.ReadFile(dir + "/out/load")
 	c.admin.s.must(err)
 	sent, _ := os.ReadFile(dir + "/out/send")

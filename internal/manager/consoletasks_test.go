@@ -3,6 +3,7 @@ package manager_test
 import (
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 )
@@ -48,7 +49,7 @@ func (c *consoleSite) chooseAShortMonth() {
 	c.Eval("ui.forgetEdits()")
 }
 
-// sendsOnly performs a task on the open page, which must send this one change.
+// sendsOnly performs a task on the open page, which must send one change that begins so.
 func (c *consoleSite) sendsOnly(change string, task func()) {
 	c.t.Helper()
 	c.Eval(`{
@@ -56,12 +57,12 @@ func (c *consoleSite) sendsOnly(change string, task func()) {
 		sessionStorage.setItem("changes", "");
 		window.fetch = (path, options) => {
 			const changes = path.startsWith("/api/") && (options?.method ?? "GET") !== "GET" && !path.includes("dry_run=true");
-			if (changes) sessionStorage.setItem("changes", sessionStorage.getItem("changes") + options.method + " " + path.split("/")[3] + ";");
+			if (changes) sessionStorage.setItem("changes", sessionStorage.getItem("changes") + options.method + " " + path.replace("/api/v1/", "") + ";");
 			return send(path, options);
 		};
 	}`)
 	task()
-	if got := c.Eval(`sessionStorage.getItem("changes")`); got != fmt.Sprintf("%q", change+";") {
+	if got := c.Eval(`sessionStorage.getItem("changes")`); !strings.HasPrefix(got, `"`+change) || strings.Count(got, ";") != 1 {
 		c.t.Errorf("the task sent %s, want only %s", got, change)
 	}
 }

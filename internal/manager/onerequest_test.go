@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/machine"
@@ -20,7 +21,10 @@ func TestOneRequest(t *testing.T) {
 	admin := newAdmin(t)
 	admin.checkNodeAddition()
 	admin.checkNodeWithMonitor()
+	admin.checkNodeWithCallURL()
 	admin.checkWeeklySilence()
+	admin.checkAuthorOfAPatch()
+	admin.checkClosedDates()
 	admin.checkProbeConditions()
 	admin.checkScanWithCommunity()
 	admin.checkUserWithTokens()
@@ -77,6 +81,43 @@ func (r remote) checkNodeWithMonitor() {
 	r.do(409, "POST", "repository/additions", addition("scanner", `"tcp":{"port":2}`))
 	r.do(404, "GET", "nodes/scanner", "")
 	r.stores("monitors/port", `"on":"printer"`)
+}
+
+func (r remote) checkNodeWithCallURL() {
+	const node = `"call_url":true,"node":{"id":"cron","platform":"other"}`
+	r.do(422, "POST", "repository/additions", `{`+node+`}`)
+	var links [2]struct {
+		CallURL display.Link `json:"call_url"`
+	}
+	for i := range links {
+		reply, _ := r.do(200, "POST", "repository/additions", `{`+node+`,"monitor":{"name":"cron","on":"cron","call":{"period":"1h"}}}`, "Idempotency-Key", "add cron")
+		r.s.must(json.Unmarshal([]byte(reply), &links[i]))
+	}
+	if path := links[0].CallURL.Path; path == "" || path != links[1].CallURL.Path {
+		r.s.t.Errorf("want one URL for both requests: %+v", links)
+	}
+	r.do(409, "POST", "monitors/cron/url", `{}`)
+}
+
+func (r remote) checkAuthorOfAPatch() {
+	r.do(200, "PUT", "silences/rack", `{"name":"rack","on":["db1"],"comment":"rack move","author":"kim","until":"2099-01-01T00:00:00Z"}`)
+	for _, step := range []struct{ patch, author string }{
+		{`{"until":"2098-01-01T00:00:00Z"}`, "kim"},
+		{`{"comment":"rack move"}`, "kim"},
+		{`{"comment":"new switch"}`, "token admin"},
+		{`{"comment":"new cable","author":"lee"}`, "lee"},
+	} {
+		r.do(200, "PATCH", "silences/rack", step.patch)
+		r.stores("silences/rack", `"author":"`+step.author+`"`)
+	}
+}
+
+func (r remote) checkClosedDates() {
+	r.do(200, "PUT", "calendars/shop?close=2099-01-05,2099-01-06", `{"name":"shop","rules":[{"days":["mon-fri"]}]}`)
+	r.stores("calendars/shop", `[{"days":["2099-01-06"],"closed":true},{"days":["2099-01-05"],"closed":true},{"days":["mon-fri"]}]`)
+	for _, dates := range []string{"monday", "2099-01-07,", strings.Repeat("2099-01-07,", 100) + "2099-01-08"} {
+		r.do(422, "PATCH", "calendars/shop?close="+dates, `{}`)
+	}
 }
 
 func (r remote) checkWeeklySilence() {

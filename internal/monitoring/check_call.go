@@ -92,6 +92,8 @@ type CallRequest struct {
 type CallURLRequest struct {
 	Node  futago.FacilityID `json:"node,omitempty" maxLength:"512" doc:"Needed if the monitor has several nodes."`
 	Renew bool              `json:"renew,omitempty" doc:"Revoke the existing URL."`
+	// Secret, if set, replaces a random one. Asking again for the URL that has it changes nothing.
+	Secret string `json:"-"`
 }
 
 // CallLog is what one URL has received.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/futago"
 )
 
@@ -97,11 +99,11 @@ func (c Catalog) Departures(ctx context.Context, list []Departure, change Change
 			continue
 		}
 		if d.Through != "" && !change.Force {
-			refusal := futago.Errorf(futago.CodeConflict, "scope %q is in use through its parent: removing %s", d.Through, d.Describe(using))
+			refusal := inputfact.InUseThroughParent.Error(futago.CodeConflict, d.Through, fact.Sentence("removing "+d.Describe(using)))
 			if c.Request.Declarative {
-				return nil, refusal.WithAction("move its nodes to another scope first, or set force")
+				refusal.Action = "move its nodes to another scope first, or set force"
 			}
-			return nil, refusal.WithAction("move its nodes to another scope first, or use --force (with --dry-run to see its effects)")
+			return nil, refusal
 		}
 		notes = append(notes, d.Describe(using))
 	}

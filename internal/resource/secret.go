@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/text/credential"
 )
@@ -166,7 +167,7 @@ func checkOwnersTargets[T any](v, old *T, kept []slot, sentBy func(*T, string) (
 
 // Retargeted is the error for a masked secret whose target has changed.
 func Retargeted(field, changed string) error {
-	return futago.Errorf(futago.CodeInvalid, "%s: the stored secret is kept only for the same target, and %q has changed", field, changed).WithAction("send the secret itself")
+	return inputfact.SecretRetargeted.Error(futago.CodeInvalid, field, changed)
 }
 
 // seal treats all input as plain text, so that a client cannot have another object's

@@ -12,8 +12,8 @@
   async function test(monitors, title) {
     const replies = await Promise.all(monitors.map((m) => call("POST", "monitor-tests", m)));
     const statuses = replies.map(({ reply }) => ({ ...reply[0], title: title ?? reply[0].monitor }));
-    if (statuses.some((s) => /certificate/.test(s.items[0]?.message)))
-      input("insecure")?.closest("details")?.setAttribute("open", "");
+    if (statuses.some((s) => s.items[0]?.priority === "critical"))
+      input("insecure")?.closest("details")?.setAttribute("open", ""); // its CA may be the cause
     page.report(await page.results(statuses));
   }
 
@@ -369,15 +369,17 @@
         addresses: node.addresses?.filter((a) => !isName(a)),
       });
       if (node.snmp?.user) node.snmp.version ??= "3";
+      const scope_names = {};
       for (const [i, text] of (node.scopes ?? []).entries()) {
-        const scope = await ui.scopeNamed(text);
+        const scope = await ui.scopeNamed(text, Object.keys(scope_names));
         node.scopes[i] = scope.id;
         if (await page.find("scopes", scope.id)) continue;
         if (!(await ui.confirm(t("Create the scope {}?", text)))) return page.report();
-        if (scope.name) await page.create("scopes", "id", scope); // the addition would give it no name
+        if (scope.name) scope_names[scope.id] = scope.name;
       }
       node.templates = Object.fromEntries(templates.map((name) => [name, {}]));
-      const add = (silence) => call("POST", "repository/additions", { node, expects_agent: needsAgent, silence });
+      const addition = { node, expects_agent: needsAgent, ...(Object.keys(scope_names).length > 0 && { scope_names }) },
+        add = (silence) => call("POST", "repository/additions", { ...addition, silence });
       await (needsAgent ? enrolment.withSilence(node.id, add) : add()).catch((e) => {
         throw e.status === 412 ? page.fieldError("id", "{} exists already. Choose another name.", node.id) : e;
       });
@@ -458,13 +460,9 @@
         const v = page.form.read(),
           intent = { values: v.values, replace: !!v.replace, account: account.read(v) };
         if (intent.account) {
-          const { warning } = await ui.api("POST", "/api/v1/template-uses?dry_run=true", {
-            template: v.template,
-            names: v.on.slice(0, maxNames),
-            ...intent,
-          });
-          if (warning && !(await ui.confirm(t("Use this account?"), await page.messages(ui.warnings(warning)))))
-            return page.report();
+          const request = { template: v.template, names: v.on.slice(0, maxNames), ...intent },
+            warnings = await ui.allConsequences(await ui.dryRun("POST", "/api/v1/template-uses", request));
+          if (warnings.length && !(await ui.confirm(t("Use this account?"), warnings))) return page.report();
         }
         const rewritten = v.replace ? (await uses.preview(v.template, v.on.slice(0, maxNames), intent)).uses : [];
         const reached = rewritten.filter((u) => u.reach > 1).map((u) => t("{}: {} nodes", u.id, u.reach));

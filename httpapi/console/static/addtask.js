@@ -28,8 +28,8 @@
   }
 
   // add creates a node and its monitor, if it has one: both or neither.
-  const add = (node, monitor) =>
-    call("POST", "repository/additions", { node: { platform: "other", ...node }, monitor }).catch((e) => {
+  const add = (node, monitor, call_url) =>
+    call("POST", "repository/additions", { node: { platform: "other", ...node }, monitor, call_url }).catch((e) => {
       if (e.status === 412) throw page.fieldError("name", "{} exists already. Choose another name.", node.id);
       for (const place of [...(e.errors ?? []), ...(e.fields ?? [])]) place.field = formField(place.field);
       throw e;
@@ -100,11 +100,10 @@
       const node = await nodeNamed(name, "cron-job"),
         monitor = await monitorOn(node.id, node.id, { call: expected }),
         path = page.pathOf("monitors", monitor.name);
-      await add(node, monitor);
-      const line = await call("POST", `${path}/url`, {}).then(
-        ({ reply }) => crontabLine(reply, expected.cron, command),
-        async (e) => page.note("poor", await errorText(e.message)), // the monitor's page can create the URL
-      );
+      const { reply } = await add(node, monitor, true);
+      const line = reply.call_url
+        ? crontabLine(reply.call_url, expected.cron, command)
+        : page.note("poor", ...(await page.messages(page.warnings))); // the monitor's page can create the URL
       page.report(page.note("good", t("{} is now monitored.", name)));
       page.root.replaceChildren(page.outcome, line, page.link(`/${path}`, t("Continue"), "button"));
     });

@@ -66,16 +66,23 @@
     return `${wanted.slice(0, 54)}-${Date.now().toString(36)}`;
   };
   // scopeNamed resolves to the ID of the scope with an ID or name. A new one gets the name too, if that is no valid ID.
-  ui.scopeNamed = async (text) => {
+  // planned has the IDs of the other scopes that the same request creates.
+  ui.scopeNamed = async (text, planned = []) => {
     if (ui.isName(text)) return { id: text };
     const known = (await ui.api("GET", "/api/v1/scopes")).reply.find((scope) => scope.name === text);
-    return known
-      ? { id: known.id }
-      : { id: await ui.freeName(ui.latinSlug(text) || "scope", "nodes", "scopes"), name: text };
+    if (known) return { id: known.id };
+    const stem = ui.latinSlug(text) || "scope";
+    let id = await ui.freeName(stem, "nodes", "scopes");
+    for (let n = 2; planned.includes(id); n++) id = await ui.freeName(`${stem.slice(0, 56)}-${n}`, "nodes", "scopes");
+    return { id, name: text };
   };
 
+  // withOwnCalendars returns the query that removes weekly silences with their calendars, if there are any.
+  ui.withOwnCalendars = (silences) => (silences.some((s) => s.calendar === s.name) ? "?with_calendar=true" : "");
   ui.endSilence = async (name) => {
-    await ui.api("DELETE", `${ui.pathOf("silences", name)}?with_calendar=true`);
+    const path = ui.pathOf("silences", name),
+      { reply: silence } = await ui.api("GET", path);
+    await ui.api("DELETE", path + ui.withOwnCalendars([silence]));
     return t("Ended the silence {}.", name);
   };
 })();

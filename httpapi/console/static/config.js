@@ -36,7 +36,7 @@
     },
     async channels(channel) {
       await call("POST", "channel-tests", channel).catch((e) => {
-        throw /does not offer STARTTLS/.test(e.message)
+        throw e.fact?.code === "no-starttls"
           ? page.fieldError(
               "mail.security",
               "The server does not offer STARTTLS. Enable it there, or choose none to send unencrypted.",
@@ -218,19 +218,21 @@
     facility.id = await ui.freeName(ui.latinSlug(facility.id) || plural.slice(0, -1), "nodes", "scopes");
   }
   // closeFirst puts the closed dates that were added at a calendar's end, where they could close nothing, before
-  // its other rules. A date among its holidays becomes such a rule, or an open one in a list of holidays,
-  // which operates on its holidays.
+  // its other rules. It takes the dates out of its holidays, and resolves to those that the request is to close.
+  // In a list of holidays, which operates on its holidays, they become an open rule instead.
   async function closeFirst(calendar, storedRules = []) {
     const isDate = (text) => /^\d{4}-\d\d-\d\d$/.test(text);
     const isStored = (rule) => storedRules.some((old) => !Object.keys(ui.patchOf(old, rule)).length);
     const closesNewDates = (rule) => rule.closed && rule.days?.every(isDate) && !isStored(rule);
     const { rules = [], holidays = [] } = calendar;
     rules.unshift(...rules.splice(rules.findLastIndex((rule) => !closesNewDates(rule)) + 1));
-    if (!holidays.some(isDate)) return;
-    const { reply: all } = await ui.api("GET", "/api/v1/calendars");
-    const isHolidayList = all.some((other) => other.holidays?.includes(calendar.name));
-    rules.unshift({ days: holidays.filter(isDate), closed: !isHolidayList || undefined });
+    const dates = holidays.filter(isDate);
+    if (!dates.length) return [];
     calendar.holidays = holidays.every(isDate) ? undefined : holidays.filter((name) => !isDate(name));
+    const { reply: all } = await ui.api("GET", "/api/v1/calendars");
+    if (!all.some((other) => other.holidays?.includes(calendar.name))) return dates;
+    calendar.rules = [{ days: dates }, ...rules];
+    return [];
   }
   const wallWarning = () =>
     Object.assign(
@@ -321,7 +323,6 @@
       const value = await view.read();
       if (plural === "displays" && !name) await nameDisplay(value, isWall ? "wall" : "status");
       if (key === "id" && !name) await nameFacility(value);
-      if (plural === "calendars") await closeFirst(value, initial.rules);
       page.checkName(key, value[key]);
       if (plural === "displays" && !isWall) await completeServices(value);
       return value;
@@ -338,7 +339,9 @@
       const losesVariable = shared.length && variablesOf(stored.reply).some((v) => !variablesOf(value).includes(v));
       if (losesVariable && !(await ui.confirm(t("Use the same value for every node?"), shared))) return page.report();
       if (plural === "nodes" && initial.scopes) value.scopes ??= []; // otherwise they would stay
-      const withRoute = offer?.isTaken(value) ? "?with_route=true" : "";
+      const withRoute = offer?.isTaken(value) ? "?with_route=true" : "",
+        closed = plural === "calendars" ? await closeFirst(value, initial.rules) : [],
+        options = closed.length ? `?close=${closed}` : withRoute;
       if (plural === "users" && name) {
         const account = ({ role, password, disabled }) => ({ role: role.join(), password, disabled: !!disabled }),
           change = ui.patchOf(account(initial), account(value));
@@ -346,8 +349,8 @@
           return page.report();
       } else if (plural === "users")
         await call("POST", plural, { name: value.name, role: value.role.join(), password: value.password });
-      else if (name) await call("PATCH", pathOf(name) + withRoute, ui.patchOf(initial, value), unchanged);
-      else await page.create(plural, key, value, withRoute);
+      else if (name) await call("PATCH", pathOf(name) + options, ui.patchOf(initial, value), unchanged);
+      else await page.create(plural, key, value, options);
       const whatFollows = value.schedule ? nextStarts : withRoute && describeRoute;
       const more = whatFollows ? await whatFollows(value.name).catch((e) => e.message) : "";
       await page.done(
@@ -358,7 +361,7 @@
     async function remove() {
       if (plural === "nodes") return (await removeNodes([name])) ? location.assign("/nodes") : page.report();
       const isUser = plural === "users",
-        path = pathOf(name) + (plural === "silences" ? "?with_calendar=true" : "");
+        path = pathOf(name) + (plural === "silences" ? ui.withOwnCalendars([initial]) : "");
       const planned = await ui.dryRun("DELETE", `/api/v1/${path}${isUser ? "?keep_tokens=true" : ""}`, null, unchanged),
         ends = isUser ? [] : await ui.allConsequences(planned); // the next question names a user's tokens
       if (!(await ui.confirm(t("Remove {}?", name), [...shared, ...ends]))) return page.report();

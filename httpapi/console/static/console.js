@@ -64,16 +64,11 @@ const ui = (() => {
     const r = onlyAsks ? await request().catch(() => { throw new Error(t("The manager did not respond.")); }) : await deliver(`${method} ${path} ${sent}`, request);
     if (r.redirected && new URL(r.url).pathname === "/sign-in") throw Object.assign(new Error(t("Your session has ended. Sign in in another tab, then try again here.")), { status: 401 });
     const reply = r.headers.get("Content-Type")?.includes("json") && r.status !== 204 ? await r.json() : null;
-    if (r.ok) return { reply, etag: r.headers.get("ETag"), warning: r.headers.get("Futago-Warning"), effect: r.headers.get("Futago-Effect") };
+    const isReport = r.headers.get("Content-Type") === "application/vnd.futago.report+json";
+    if (r.ok) return { reply, isReport, etag: r.headers.get("ETag"), warning: r.headers.get("Futago-Warning"), effect: r.headers.get("Futago-Effect") };
     const message = [reply?.detail ?? `HTTP ${r.status}`, reply?.action].filter(Boolean).join("; ");
     throw Object.assign(new Error(message), { status: r.status, detail: reply?.detail, action: reply?.action, errors: reply?.errors, fields: reply?.fields, job: reply?.job, fact: reply?.fact });
   }
-
-  // temporarily sends a silence that apply does not prune. A cluster below version 6 refuses the field.
-  const temporarily = (silence, put) => put({ ...silence, temporary: true }).catch((e) => {
-    if (e.status !== 409 && e.status !== 422) throw e;
-    return put(silence);
-  });
 
   // An error stays until it is closed.
   function toast(text, look = "good") {
@@ -100,8 +95,6 @@ const ui = (() => {
   const choose = (question, details, answers) => ask(question, details,
     ...Object.entries(answers).map(([value, label]) => h("button", { value }, label)), h("button", { className: "quiet", autofocus: true }, t("Cancel")));
   const inform = (heading, details) => ask(heading, details, h("button", { className: "quiet", autofocus: true }, t("Close")));
-  // warnings splits the warnings of a reply, whose headers fetch has joined.
-  const warnings = (header) => header.split(/, (?=this |node |monitor |and \d+ more$)/);
 
   // submits is the one way in which a form is sent. It runs work once at a time, and shows its error
   // in the form's alert or a toast, unless fail does that. The page and its text stay.
@@ -139,22 +132,26 @@ const ui = (() => {
     if (note && field) (field.closest(".columns-of-fields") ?? field.closest("label")).after(note);
     if (field) Object.assign(field, { ariaInvalid: true }).focus();
   }
-  // post sends a form of the manager's own, and goes on to the page that the reply names.
-  async function post(form, submitter, confirmed) {
-    const body = new URLSearchParams(new FormData(form, submitter));
-    if (confirmed) body.set("confirmed", "yes");
+  // sendForm sends the fields of a form of the manager's own. It resolves to the address of the next page,
+  // or to nothing if the manager asks a question and the reader declines.
+  async function sendForm(action, body) {
+    const r = await deliver(String(body), () => fetch(action, { method: "POST", body, headers: { "Futago-Form": "script" } }));
+    const next = new URL(r.headers.get("Futago-Form") ?? r.url, location);
+    if (next.pathname === "/sign-in") throw Object.assign(new Error(t("Your session has ended. Sign in in another tab, then try again here.")), { status: 401 });
+    if (r.ok) return next;
+    const reply = new DOMParser().parseFromString(await r.text(), "text/html");
+    const refusal = reply.querySelector("main .note.bad:not([hidden])")?.textContent ?? `HTTP ${r.status}`;
+    if (!r.headers.has("Futago-Confirm")) throw new Error(refusal);
+    if (!await confirm(t("Do it anyway?"), [refusal])) return;
+    body.set("confirmed", "yes");
+    return sendForm(action, body);
+  }
+  // post sends such a form, and goes on to that page.
+  async function post(form, submitter) {
     let left = false; // the reader has gone on to another page meanwhile
     addEventListener("beforeunload", () => { left = true; }, { once: true });
-    const r = await deliver(String(body), () => fetch(form.getAttribute("action"), { method: "POST", body, headers: { "Futago-Form": "script" } }));
-    const next = new URL(r.headers.get("Futago-Form") ?? r.url, location);
-    if (next.pathname === "/sign-in") throw Object.assign(new Error(), { status: 401 });
-    if (!r.ok) {
-      const reply = new DOMParser().parseFromString(await r.text(), "text/html");
-      const refusal = reply.querySelector("main .note.bad:not([hidden])")?.textContent ?? `HTTP ${r.status}`;
-      if (!r.headers.has("Futago-Confirm")) throw new Error(refusal);
-      return await confirm(t("Do it anyway?"), [refusal]) && post(form, submitter, true);
-    }
-    if (left) return;
+    const next = await sendForm(form.getAttribute("action"), new URLSearchParams(new FormData(form, submitter)));
+    if (left || !next) return;
     ui.forgetEdits();
     if (next.pathname + next.search !== location.pathname + location.search) return location.assign(next);
     history.replaceState(null, "", next);
@@ -288,5 +285,5 @@ const ui = (() => {
   if (sessionStorage.getItem("flash")) toast(sessionStorage.getItem("flash"));
   sessionStorage.removeItem("flash");
 
-  return { h, setCookie, icon, colour, api, temporarily, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, takesOver, signedOut, confirm, choose, inform, warnings, exactQuantity, formatSecond, byteSteps };
+  return { h, setCookie, icon, colour, api, sendForm, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, takesOver, signedOut, confirm, choose, inform, exactQuantity, formatSecond, byteSteps };
 })();

@@ -10,22 +10,18 @@ const enrolment = (() => {
   // withSilence calls add with a silence that withholds the alert about a missing agent for as long as its token is valid.
   // The leader removes it when the agent connects.
   const withSilence = (id, add) =>
-    ui
-      .temporarily(
-        {
-          name: silenceOf(id),
-          on: [id],
-          alerts: ["agent-connection"],
-          until: new Date(now() + 36e5),
-          comment: t("Its agent is being installed."),
-        },
-        add,
-      )
-      .catch((e) => {
-        if (e.status !== 403) throw e;
-        page.warnings.push(t("The missing agent will be notified until it is installed."), e.message);
-        return add();
-      });
+    add({
+      name: silenceOf(id),
+      on: [id],
+      alerts: ["agent-connection"],
+      until: new Date(now() + 36e5),
+      comment: t("Its agent is being installed."),
+      temporary: true,
+    }).catch((e) => {
+      if (e.status !== 403) throw e;
+      page.warnings.push(t("The missing agent will be notified until it is installed."), e.message);
+      return add();
+    });
 
   // A reload shows the same token.
   async function token(id) {

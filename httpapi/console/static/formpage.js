@@ -16,10 +16,13 @@ const formPage = (() => {
   };
 
   page.call = async (method, path, body, headers) => {
-    const result = await ui.api(method, `/api/v1/${path}`, body, headers);
-    if (result.warning) warnings.push(...ui.warnings(result.warning));
+    // A report lists its warnings, whereas fetch joins those of the headers.
+    const accepted = method !== "GET" && { Accept: "application/vnd.futago.report+json, application/json" },
+      result = await ui.api(method, `/api/v1/${path}`, body, { ...accepted, ...headers }),
+      report = result.isReport && result.reply;
+    warnings.push(...(report ? (report.warnings ?? []) : [result.warning].filter(Boolean)));
     if (result.effect && !path.includes("dry_run=true")) effects.push(result.effect);
-    return result;
+    return report ? { ...result, reply: report.result ?? null } : result;
   };
   page.get = async (path) => (await page.call("GET", path)).reply;
   page.pathOf = (plural, name) => `${plural}/${encodeURIComponent(name)}`;
@@ -43,34 +46,27 @@ const formPage = (() => {
       throw e.status === 412 ? page.fieldError(key, "{} exists already. Choose another name.", value[key]) : e;
     });
 
-  // The API words some errors for programmers, or for the command line.
-  const rewordings = [
-    [
-      /; (see futago|correct the request|pass --|repeat the request|name others with --)[^;]*|, or use --force \([^)]*\)/g,
-      "",
-    ],
-    [/expected string to be either RFC.*|ParseAddr\(.*/, "is not a valid IP address; write it like 192.0.2.11"],
-    [/netip\.ParsePrefix\(.*/, "is not a valid address; write it like 192.0.2.20/24"],
-    [/failed to parse mail address ("[^"]*").*/, "$1 is not a valid mail address"],
-    [/expected length >= (\d+)/, "needs at least $1 characters"],
-    [/expected string to be letters, /, "use letters, "],
-    [/expected (number|length) <= /, "the maximum is "],
-    [/expected number >= /, "must be at least "],
-    [/dial (tcp|udp)( \S+)?: (connect: )?|tls: failed to verify certificate: x509: /g, ""],
-    [/json: cannot unmarshal number (\S+) into.*/, "$1 is out of range"],
-    [/“Skip certificate check” \(insecure\) disables verification/, "to accept it, tick “Skip certificate check”"],
-    [
-      /the stored secret is kept only for the same target.*/,
-      "enter it again, because the stored secret is never sent to a changed address",
-    ],
-    [/name a node with --on/, "test it on one node"],
-  ];
-  // message resolves to a manager's text in the reader's language, and messages to several.
-  page.messages = (texts) => Promise.all(texts.map((text) => page.message(text)));
-  page.message = (text, fact) => {
-    for (const [pattern, wording] of rewordings) text = text.replace(pattern, wording);
-    return errorText(text, fact);
+  // The API words some errors for programmers, or for the command line. These are the forms' words, by the fact's code.
+  const asName = () => t("Use up to 64 ASCII letters, digits and . _ @ -, without spaces.");
+  const violations = {
+    "expected-address": () => t("Enter an IP address such as 192.0.2.11."),
+    "expected-prefix": ({ want }) => t("{} is not a valid address. Write it like 192.0.2.20/24.", want),
+    "expected-min-length": ({ want }) => t("Enter at least {} characters.", want),
+    "expected-max-length": ({ want }) => t("Enter at most {} characters.", want),
+    "expected-minimum-number": ({ want }) => t("The minimum is {}.", want),
+    "expected-maximum-number": ({ want }) => t("The maximum is {}.", want),
+    "expected-name": asName,
+    "expected-facility-id": asName,
+    "expected-job-id": () => t("Use up to 64 ASCII letters, digits and . _ -, without spaces."),
   };
+  const advice = {
+    "in-use-through-parent": "move its nodes to another scope first",
+    "secret-retargeted": "enter it again",
+    "variable-missing": "",
+  };
+  // message resolves to a manager's text in the reader's language, and messages to several.
+  page.messages = (texts) => Promise.all(texts.map((text) => errorText(text)));
+  page.message = errorText;
   page.note = (look, ...content) => h("p", { className: `note ${look}` }, ...content);
   page.report = (...parts) => outcome.replaceChildren(...parts.filter(Boolean));
   page.link = (href, text, className = "") => h("a", { href, className }, text);
@@ -118,30 +114,32 @@ const formPage = (() => {
     return fields.get(path) ?? (similar.length === 1 ? fields.get(similar[0]) : undefined);
   }
 
-  // locate returns the message of the first place that the form has, with its field, or else the whole text.
-  async function locate(places, whole, own) {
-    const place = places.find(({ field }) => field && fieldAt(field));
-    const text = place?.message ?? whole;
-    return { ...(place && fieldAt(place.field)), text: own ? text : await page.message(text) };
+  // placeOf returns the first of some places that the form has a field for.
+  const placeOf = (places) => places.find(({ field }) => field && fieldAt(field));
+
+  // refusalOf resolves to the one mistake of a refusal, with its field if the form has that.
+  async function refusalOf(e) {
+    const { code, args } = e.fact ?? {},
+      variable = code === "variable-missing" && { field: `values.${args.variable}`, message: e.detail },
+      place = placeOf([variable || {}, ...(e.fields ?? [])]);
+    const text = [place?.message ?? e.detail ?? e.message, advice[code] ?? e.action].filter(Boolean).join("; ");
+    const isWhole = !place && !(code in advice); // only then does its fact say the same
+    return { ...(place && fieldAt(place.field)), text: await errorText(text, isWhole ? e.fact : undefined) };
+  }
+
+  // violationOf resolves to the mistake in one wrong field of a request, or of the form itself.
+  async function violationOf(e, error, i) {
+    const listed = e.fact?.cause ?? e.fact, // the fact of too many mistakes has the list as its cause
+      fact = listed?.parts?.fields?.[i]?.cause,
+      place = placeOf([...(e.fields ?? []), error]);
+    const worded = e.own ? error.message : violations[fact?.code]?.(fact.args),
+      text = worded ?? (await errorText(place?.message ?? error.message, fact?.code === "output" ? undefined : fact));
+    const isNamed = !place && !e.own && error.field && error.field !== "body";
+    return { ...(place && fieldAt(place.field)), text: isNamed ? `${error.field}: ${text}` : text };
   }
 
   // mistakesOf resolves to what a failed request or the form itself has found.
-  function mistakesOf(e) {
-    if (!e.errors) {
-      const advised = ({ field, message }) => ({ field, message: e.action ? `${message}; ${e.action}` : message });
-      return Promise.all([locate((e.fields ?? []).map(advised), e.message, e.own)]);
-    }
-    return Promise.all(
-      e.errors.map((error) => {
-        const unnamed = e.own || !error.field || error.field === "body";
-        return locate(
-          [...(e.fields ?? []), error],
-          unnamed ? error.message : `${error.field}: ${error.message}`,
-          e.own,
-        );
-      }),
-    );
-  }
+  const mistakesOf = (e) => Promise.all(e.errors?.map((error, i) => violationOf(e, error, i)) ?? [refusalOf(e)]);
 
   page.fail = async (e) => {
     if (e.status === 401)

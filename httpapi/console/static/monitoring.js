@@ -18,10 +18,14 @@
       resolve: t("Resolved: {}", count),
     })[verb] ?? t("Alerts updated: {}", count);
 
-  const updated = /^#updated-(\d+)$/.exec(location.hash)?.[1];
-  if (updated) {
-    if (updated === "0") ui.toast(t("Nothing changed."), "poor");
-    else ui.toast(outcomeOf(sessionStorage.getItem("verb"), updated));
+  // showUpdated reports how many alerts the manager has changed, which the address of its reply says.
+  function showUpdated({ hash }, verb) {
+    const count = hash.replace("#updated-", "");
+    if (count === "0") ui.toast(t("Nothing changed."), "poor");
+    else ui.toast(outcomeOf(verb, count));
+  }
+  if (/^#updated-\d+$/.test(location.hash)) {
+    showUpdated(location, sessionStorage.getItem("verb"));
     history.replaceState(null, "", location.pathname + location.search);
   }
   $("#alert-form")?.addEventListener("click", ({ target: button }) => {
@@ -37,13 +41,13 @@
     const { owner } = row.dataset,
       handling = row.querySelector(".handling").textContent.trim();
     if (owner && !(await ui.confirm(t("Take this alert over from {}?", owner), [handling]))) return;
-    const operation = {
-      action: "acknowledge",
-      ids: [Number(row.id.replace("alert-row-", ""))],
-      for: $("#alert-form").elements.for.value || undefined,
-    };
-    await ui.api("POST", "/api/v1/alerts/operations", operation);
-    ui.toast(outcomeOf("acknowledge", 1));
+    const fields = new URLSearchParams({
+      key: crypto.randomUUID(),
+      verb: "acknowledge",
+      alert: row.id.replace("alert-row-", ""),
+      for: $("#alert-form").elements.for.value,
+    });
+    showUpdated(await ui.sendForm("/alerts", fields), "acknowledge");
     ui.refresh();
   }
   document.addEventListener("keydown", (e) => {
@@ -112,14 +116,14 @@
     } while (!inventory && after);
     if (!inventory) throw new Error(t("No check of node {} has found a device to accept.", id));
     const previous = { model: null, serial: null, firmware: null, system_name: null, engine: null, host_key: null };
-    await ui.api("PATCH", pathOf("nodes", id), { inventory: { ...previous, ...inventory } });
-    ui.toast(t("Accepted the device as node {}.", id));
+    const result = await ui.api("PATCH", pathOf("nodes", id), { inventory: { ...previous, ...inventory } });
+    ui.toast(ui.outcome(result, t("Accepted the device as node {}.", id)));
   }
   // useAddress replaces a node's first address, which its network checks use.
   async function useAddress(id, address) {
     const { reply: node } = await ui.api("GET", pathOf("nodes", id));
-    await ui.api("PATCH", pathOf("nodes", id), { addresses: [address, ...node.addresses.slice(1)] });
-    ui.toast(t("Node {} now has the address {}.", id, address));
+    const result = await ui.api("PATCH", pathOf("nodes", id), { addresses: [address, ...node.addresses.slice(1)] });
+    ui.toast(ui.outcome(result, t("Node {} now has the address {}.", id, address)));
   }
   document.addEventListener("click", async ({ target }) => {
     const button = target.closest("[data-test], [data-accept], [data-address]");
@@ -191,11 +195,10 @@
   function draftOnce(f, selector) {
     const [from, until] = period(f),
       name = `silence-${ui.formatTime(from).replace(/\D/g, "").slice(0, 8)}-${suffix.slice(0, 4)}`;
-    const body = { name, ...selector, comment: f.comment.value, from: f.from.value.trim() ? from : undefined, until };
+    const begins = f.from.value.trim() ? from : undefined,
+      body = { name, ...selector, comment: f.comment.value, from: begins, until, temporary: true };
     const send = (how) =>
-      ui.temporarily(body, (s) =>
-        selection ? how("POST", "/api/v1/silences", divide(s)) : how("PUT", pathOf("silences", name), s, isNew),
-      );
+      selection ? how("POST", "/api/v1/silences", divide(body)) : how("PUT", pathOf("silences", name), body, isNew);
     return { send, said: silencedFor(from, until) };
   }
   // A weekly silence has a calendar of its name, which the same request stores.
@@ -237,7 +240,7 @@
       priority: { priorities: listOrNull(selector.priorities) },
       from: { from: f.from.value.trim() ? from : null },
       until: { until },
-      comment: { comment: f.comment.value || null, author: null }, // the manager enters its writer
+      comment: { comment: f.comment.value || null },
     };
     const changes = Object.entries(fields).filter(([field]) => f[field].value !== shown[field]),
       patch = Object.assign({}, ...changes.map(([, change]) => change));
@@ -359,13 +362,18 @@
     const lines = chosen.slice(0, maxDescribed).map(describeSilence);
     if (chosen.length > maxDescribed) lines.push(t("{} more are not shown.", chosen.length - maxDescribed));
     if (!(await ui.confirm(t("End the selected silences ({})?", names.length), lines))) return;
-    const most = 1000; // of one request
+    const most = 1000, // of one request
+      path = `/api/v1/silences/removals${ui.withOwnCalendars(chosen)}`;
+    let ended = 0;
     for (let i = 0; i < names.length; i += most) {
-      await ui.api("POST", "/api/v1/silences/removals?with_calendar=true", names.slice(i, i + most)).catch((e) => {
-        throw i ? new Error(`${t("Silences ended: {}", i)} / ${names.length}. ${e.message}`) : e;
+      const part = names.slice(i, i + most),
+        planned = await ui.dryRun("POST", path, part);
+      const report = await ui.report("POST", path, part).catch((e) => {
+        throw i ? new Error(`${t("Silences ended: {}", ended)} / ${names.length}. ${e.message}`) : e;
       });
+      ended += ui.countChanged("silences", report, planned);
     }
-    done(t("Silences ended: {}", names.length));
+    done(ended ? t("Silences ended: {}", ended) : t("Nothing changed."));
   });
 
   const nodes = $("#node-form");
@@ -436,8 +444,8 @@
     const ends = await ui.allConsequences(await ui.dryRun("PATCH", path, { drop_nodes: members }));
     if (ends.length && !(await ui.confirm(t("Remove the selected nodes ({}) from {}?", members.length, id), ends)))
       return;
-    await ui.api("PATCH", path, { drop_nodes: members });
-    done(t("Nodes removed from {}: {}", id, members.length));
+    const result = await ui.api("PATCH", path, { drop_nodes: members });
+    done(ui.outcome(result, t("Nodes removed from {}: {}", id, members.length)));
   });
 
   // The manager detects the file's character set, so it is sent as it is.

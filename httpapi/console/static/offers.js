@@ -20,13 +20,13 @@
     const statuses = (await Promise.all(tests.map((m) => api("POST", "monitor-tests", m)))).flat();
     const fails = (item) => !item.key && !["ok", "not monitored"].includes(item.priority);
     if (statuses.some((s) => s.items.some(fails))) return location.assign(formOf(offer, { test: "yes" }));
-    const { warning } = await ui.api("POST", "/api/v1/template-uses", {
+    const report = await ui.report("POST", "/api/v1/template-uses", {
       template: offer.template,
       use: offer.use,
       names: [node],
       values: offer.values,
     });
-    const warnings = await Promise.all((warning ? ui.warnings(warning) : []).map((w) => errorText(w)));
+    const warnings = await ui.allConsequences(report);
     ui.flash([t("{} is monitored as {}.", node, uses.title(offer)), ...warnings].join(" "));
     location.reload();
   }

@@ -24,34 +24,46 @@
     }
   }
 
+  // runAll retries one piece after another, because the next must not overtake one that fails.
+  async function runAll(ids, unknown, progress) {
+    for (const [i, id] of ids.entries()) {
+      progress.value = `${i + 1} / ${ids.length}`;
+      await run(id, unknown).catch(async (e) => {
+        throw new Error(`${id}: ${await errorText(e.message)}`);
+      });
+      document.getElementById(`work-${id}`)?.remove();
+    }
+  }
+
+  async function waiveAll(ids, comment, progress) {
+    const most = 1000; // of one request
+    for (let i = 0; i < ids.length; i += most) {
+      const [first, ...also] = ids.slice(i, i + most);
+      await operate(first, { verb: "waive", comment, also });
+      progress.value = `${i + also.length + 1} / ${ids.length}`;
+    }
+  }
+
   for (const form of document.querySelectorAll("form.unit-work")) {
     ui.submits(form, async (f, verb) => {
       const ids = form.dataset[verb].split(" ").filter(Boolean),
-        { unit } = form.dataset;
-      let problem;
-      const question =
-        verb === "waive"
-          ? t("Waive all unfinished work of {} ({})?", unit, ids.length)
-          : t("Run all unfinished work of {} ({})?", unit, ids.length);
+        { unit } = form.dataset,
+        waives = verb === "waive";
+      const question = waives
+        ? t("Waive all unfinished work of {} ({})?", unit, ids.length)
+        : t("Run all unfinished work of {} ({})?", unit, ids.length);
       const details = [
-        ids.slice(0, 20).join(", ") + (ids.length > 20 ? ", …" : ""),
-        t("Keep this page open: it handles one piece at a time."),
+        ui.listed(ids),
+        !waives && t("Keep this page open: it handles one piece at a time."),
         verb === "unknown" && t("Jobs whose outcome is unknown may run twice. Check first that they did not run."),
       ];
       if (!(await ui.confirm(question, details.filter(Boolean)))) return;
       addEventListener("beforeunload", stay);
-      for (const [i, id] of ids.entries()) {
-        f.progress.value = `${i + 1} / ${ids.length}`;
-        try {
-          await (verb === "waive" ? operate(id, { verb, comment: f.reason.value }) : run(id, verb === "unknown"));
-          document.getElementById(`work-${id}`)?.remove();
-        } catch (e) {
-          problem = `${id}: ${await errorText(e.message)}`;
-          break; // the next piece must not overtake it
-        }
+      try {
+        await (waives ? waiveAll(ids, f.reason.value, f.progress) : runAll(ids, verb === "unknown", f.progress));
+      } finally {
+        removeEventListener("beforeunload", stay);
       }
-      removeEventListener("beforeunload", stay);
-      if (problem) throw new Error(problem);
       location.reload();
     });
   }

@@ -16,12 +16,6 @@
     return ui.endSilence(name);
   }
 
-  async function resumeUses(node) {
-    const { reply } = await ui.api("GET", `/api/v1/template-uses?${new URLSearchParams({ node })}`);
-    for (const { template, use } of reply.filter((u) => u.paused))
-      await ui.api("POST", "/api/v1/template-uses", { template, use, names: [node], action: "resume" });
-  }
-
   // end resolves to what it has done, or to nothing if the reader declines.
   async function end(data) {
     const [plural, name] = data.end.split("/");
@@ -31,9 +25,11 @@
       return t("Ended the maintenance of {}.", name);
     }
     if (data.also && !(await ui.confirm(t("Resume {}?", name), [t("It resumes for all of {}.", data.also)]))) return;
-    if (plural === "template-uses") await resumeUses(name);
-    else await ui.api("PATCH", pathOf(plural, name), plural === "nodes" ? { unmanaged: false } : { disabled: false });
-    return t("Resumed {}.", name);
+    const request =
+      plural === "template-uses"
+        ? ["POST", "/api/v1/template-uses", { names: [name], action: "resume" }]
+        : ["PATCH", pathOf(plural, name), plural === "nodes" ? { unmanaged: false } : { disabled: false }];
+    return ui.outcome(await ui.api(...request), t("Resumed {}.", name));
   }
 
   // pause asks first if that closes alerts.

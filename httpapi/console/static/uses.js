@@ -71,8 +71,8 @@ const uses = (() => {
       )
         return;
     }
-    await send(use.template, [node], { action, use: use.use });
-    ui.flash(t("Saved {}.", node));
+    const intent = { template: use.template, names: [node], action, use: use.use };
+    ui.flash(ui.outcome(await ui.api("POST", "/api/v1/template-uses", intent), t("Saved {}.", node)));
     location.reload();
   }
 

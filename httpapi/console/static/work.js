@@ -12,7 +12,7 @@
 
   // startOf reads the form of a unit. Only a text can be answered with nothing; see question.Field in units.go.
   function startOf(form) {
-    const { part, day } = form.elements,
+    const { part, day, on } = form.elements,
       variables = {};
     for (const [field, value] of new FormData(form)) {
       const [, sort, name] = /^(var|opt|secret)\.(.*)$/.exec(field) ?? [];
@@ -22,6 +22,7 @@
       unit: form.elements.start.dataset.unit,
       job: part.value || undefined,
       day: day.value || undefined,
+      on: on?.value.trim() ? on.value.split(/[\s,]+/).filter(Boolean) : undefined,
       variables,
     };
   }
@@ -39,6 +40,8 @@
     ].filter(Boolean);
   }
   async function start(form) {
+    const problem = form.elements.on?.nodeProblem;
+    if (problem) throw Object.assign(new Error(problem), { field: "on" });
     const request = startOf(form),
       [planned] = (await post("business-days", { ...request, dry_run: true })).days;
     const question = request.day

@@ -99,8 +99,10 @@ func checkWork(ctx context.Context, unlimited service.Jobs, limits rest.Limits, 
 }
 
 func (v limited) OperateWork(ctx context.Context, a service.Actor, id string, op work.WorkOperation) (work.WorkOutcome, error) {
-	if err := checkWork(ctx, v.next, v.Limits, id); err != nil {
-		return work.WorkOutcome{}, err
+	for _, piece := range append([]string{id}, op.Also...) {
+		if err := checkWork(ctx, v.next, v.Limits, piece); err != nil {
+			return work.WorkOutcome{}, err
+		}
 	}
 	out, err := v.next.OperateWork(ctx, a, id, op)
 	if op.Verb == work.VerbWaive {

@@ -35,11 +35,7 @@ func RegisterCallURL(router rest.Router, origins func(context.Context) []string)
 	r := rest.For(router, func(c rest.Caller) service.Monitors { return c.Monitors })
 	rest.Handle(r, op, rest.Writes("monitors"), func(ctx context.Context, monitors service.Monitors, in *input) (display.Link, error) {
 		path, err := monitors.IssueCallURL(ctx, in.Name, in.Body)
-		link := display.Link{Path: path, URLs: origins(ctx)}
-		for i := range link.URLs {
-			link.URLs[i] += path
-		}
-		return link, err
+		return display.LinkAt(origins(ctx), path), err
 	})
 }
 

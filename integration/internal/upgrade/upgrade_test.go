@@ -3,6 +3,7 @@ package upgrade
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -57,6 +58,7 @@ func TestRollingUpgrade(t *testing.T) {
 	s.lead("a", old)
 	s.must(s.healthy())
 	s.until("switched", old, "run web1 --dir b -- echo switched")
+	s.checkNewOptionAtStandby(from)
 
 	t.Log("roll b back")
 	s.restart("b", old)
@@ -203,4 +205,14 @@ func (s *site) checkSessionVersions(want map[string]uint32) {
 			s.t.Errorf("session %s has version %d, want %d (found %t, %v)", id, got.Start.ClusterVersion, v, found, err)
 		}
 	}
+}
+
+// checkNewOptionAtStandby removes silences through the upgraded standby b, as its console does, while the old a leads.
+func (s *site) checkNewOptionAtStandby(old release.Release) {
+	s.t.Helper()
+	remove := func(query string) error {
+		return s.client("b").Do(s.t.Context(), http.MethodPost, "/api/v1/silences/removals"+query, "", []string{"quiet"}, nil)
+	}
+	s.wantFault(remove("?with_calendar=true"), "manager a leads, and its release "+old.Number+" does not accept")
+	s.must(remove(""))
 }

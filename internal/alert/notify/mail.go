@@ -50,6 +50,16 @@ func (m *Mail) validate() error {
 			return fmt.Errorf("servers: %w", err)
 		}
 	}
+	for _, field := range []struct {
+		name      string
+		addresses []string
+	}{{"from", []string{m.From}}, {"to", m.To}, {"cc", m.CC}} {
+		for _, address := range field.addresses {
+			if mail.NewMsg().From(address) != nil {
+				return fmt.Errorf("%s: %.100q is not a valid mail address", field.name, address)
+			}
+		}
+	}
 	_, err := m.message(&letter{})
 	return err
 }

@@ -15,6 +15,8 @@ import (
 	"github.com/wneessen/go-mail"
 	"github.com/wneessen/go-mail/smtp"
 
+	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/futago"
 	neighbour "github.com/futago/futago/internal/host/peer"
 )
 
@@ -158,7 +160,7 @@ func (m *mailing) sendTo(ctx context.Context, server string, recipients []string
 	}
 	session, err := client.DialToSMTPClientWithContext(ctx)
 	if err != nil && strings.Contains(err.Error(), "does not support STARTTLS") { // go-mail has no error value for it
-		err = errors.New("the server does not offer STARTTLS; enable it there, or set the channel's security to none to send unencrypted")
+		err = inputfact.NoSTARTTLS.Error(futago.CodeConflict)
 		if m.User != "" {
 			err = errors.New("the server offers no STARTTLS, and credentials are never sent unencrypted; enable it there, or use its TLS port with security tls, or remove the credentials")
 		}

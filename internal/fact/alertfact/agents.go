@@ -22,8 +22,9 @@ var (
 	})
 	AgentUnseen = fact.Declare(fact.Kind{
 		Code: "agent-unseen", Params: "since",
-		English:  "no agent is connected[, and none has been since at least {since}]; see futago agents",
-		Japanese: "エージェントが[、少なくとも {since} から]接続していません。futago agents で確認してください",
+		English:  "no agent is connected[, and none has been since at least {since}]",
+		See:      "futago agents",
+		Japanese: "エージェントが[、少なくとも {since} から]接続していません",
 	})
 	HostShutDown = fact.Declare(fact.Kind{
 		Code: "host-shut-down", Params: "since",

@@ -16,8 +16,9 @@ var (
 	})
 	ServiceDown = fact.Declare(fact.Kind{
 		Code: "virtual-service-down", Params: "service selector",
-		English:  "virtual service {service} ({selector}) has no available real server; see futago lb check {service}",
-		Japanese: "仮想サービス {service}（{selector}）に使用できる実サーバーがありません。futago lb check {service} で確認してください",
+		English:  "virtual service {service} ({selector}) has no available real server",
+		See:      "futago lb check {service}",
+		Japanese: "仮想サービス {service}（{selector}）に使用できる実サーバーがありません",
 	})
 	ServiceUp = fact.Declare(fact.Kind{
 		Code:     "virtual-service-up",

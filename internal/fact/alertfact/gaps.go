@@ -41,8 +41,9 @@ var (
 	})
 	SamplesDropped = fact.Declare(fact.Kind{
 		Code:     "samples-dropped",
-		English:  "samples that the query reads could not be stored, so it has no data until they have left its range; see futago series top",
-		Japanese: "クエリが読むサンプルを保存できなかったため、その時刻が範囲を外れるまでデータなしになります。futago series top を確認してください",
+		English:  "samples that the query reads could not be stored, so it has no data until they have left its range",
+		See:      "futago series top",
+		Japanese: "クエリが読むサンプルを保存できなかったため、その時刻が範囲を外れるまでデータなしになります",
 	})
 )
 

@@ -29,8 +29,9 @@ var (
 	})
 	UnnamedAlerts = fact.Declare(fact.Kind{
 		Code: "unnamed-alerts", Params: "count",
-		English:  "and {count} more; see futago alerts",
-		Japanese: "ほか {count} 件。futago alerts を確認してください",
+		English:  "and {count} more",
+		See:      "futago alerts",
+		Japanese: "ほか {count} 件",
 	})
 	SenderSilent = fact.Declare(fact.Kind{
 		Code: "sender-silent", Params: "sender",

@@ -18,6 +18,13 @@ var (
 		English:  "{@member} does not answer (if it is lost for good, run futago recover --lost)",
 		Japanese: "{@member} が応答しません。復旧できない場合は futago recover --lost を実行してください",
 	})
+	LeaderIsOlder = fact.Declare(fact.Kind{
+		Code: "leader-is-older", Params: "member version cause",
+		English:        "{@member} leads, and its release {version} does not accept this request ({cause})",
+		Advice:         "switch over to the upgraded manager, and send it again",
+		Japanese:       "リーダーの {@member} はリリース {version} のため、このリクエストを受け付けません（{cause}）",
+		JapaneseAdvice: "アップグレード済みのマネージャーに切り替えてから、もう一度送信してください",
+	})
 	MigrationFailed = fact.Declare(fact.Kind{
 		Code: "migration-failed", Params: "step cause",
 		English:        "the conversion of stored data has failed at the step {step}: {cause}",

@@ -1,6 +1,7 @@
 package inputfact
 
 import (
+	"strconv"
 	"strings"
 	"time"
 
@@ -11,10 +12,18 @@ import (
 // want is the one parameter that a violation of a schema may have.
 const want = "{want}"
 
+// The violations that a request for another release can cause.
+var (
+	UnexpectedProperty = violation("unexpected-property", "unexpected property", "不明なフィールドです")
+	MissingProperty    = violation("expected-required-property", "expected required property {want} to be present", "{want} は必須です")
+	UnknownParameter   = violation("unknown-parameter", "unknown query parameter", "不明なクエリパラメーターです")
+)
+
 // violations are worded as the library that validates requests words them, because it reports only text.
 var violations = []*fact.Kind{
-	violation("unexpected-property", "unexpected property", "不明なフィールドです"),
-	violation("expected-required-property", "expected required property {want} to be present", "{want} は必須です"),
+	UnexpectedProperty,
+	MissingProperty,
+	UnknownParameter,
 	violation("expected-one-of", "expected value to be one of \"{want}\"", "\"{want}\" のいずれかにしてください"),
 	violation("expected-boolean", "expected boolean", "true または false にしてください"),
 	violation("expected-number", "expected number", "数値にしてください"),
@@ -47,6 +56,9 @@ var violations = []*fact.Kind{
 	violation("expected-event-id", "expected string to be an event id", "イベント ID にしてください"),
 }
 
+// invalidPrefix stands for the error of package netip, which that library passes on.
+var invalidPrefix = violation("expected-prefix", "{want} is not a valid CIDR address", "{want} は CIDR 形式のアドレスとして正しくありません")
+
 func violation(code, english, japanese string) *fact.Kind {
 	k := fact.Kind{Code: code, English: english, Japanese: japanese}
 	if strings.Contains(english, want) {
@@ -57,6 +69,10 @@ func violation(code, english, japanese string) *fact.Kind {
 
 // Violation returns the fact of a message of that library. An unknown one stays as it is.
 func Violation(message string) *futago.Fact {
+	if arguments, isPrefix := strings.CutPrefix(message, "netip.ParsePrefix("); isPrefix {
+		text, _ := strconv.QuotedPrefix(arguments) // it always quotes its input
+		return invalidPrefix.New(text)
+	}
 	for _, k := range violations {
 		if message == k.English {
 			return k.New()

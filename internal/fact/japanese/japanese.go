@@ -22,6 +22,7 @@ var Language = &fact.Language{
 		}
 		return "マネージャー " + string(m)
 	},
+	See:       func(command string) string { return command + " で確認してください" },
 	Comma:     "、",
 	Semicolon: "。",
 }

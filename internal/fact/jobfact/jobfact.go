@@ -90,10 +90,15 @@ var (
 	Decide      = declare("decide", "session id", "check there; then rerun it with futago job retry {session} --unknown, or accept it with futago job accept {session} {id}", "確認してから、futago job retry {session} --unknown で再実行するか、futago job accept {session} {id} で完了にしてください")
 	HostLost    = declare("host-lost", "job nodes run", "{job} was running on {nodes}, whose agent is no longer connected; if the host is lost, use futago runs stop --force {run}", "{job} を実行中の {nodes} のエージェントが接続していません。ホストが失われた場合は futago runs stop --force {run} を実行してください")
 	HostAwaited = declare("host-awaited", "job nodes session id", "{job} cannot start on {nodes}, whose agent is not connected; to give up, use futago session stop {session} {id}", "{nodes} のエージェントが接続していないため {job} を開始できません。中止するには futago session stop {session} {id} を実行してください")
-	AwaitsUnit  = declare("awaits-unit", "job day unit", "{job} for business day {day} still waits for unit {unit}; see futago sessions {unit}", "業務日 {day} の {job} がユニット {unit} を待ち続けています。futago sessions {unit} で確認してください")
-	Restored    = declare("restored", "job session", "{job} is held, because it may have gone on in a lost part of the history; check that, then use futago session release {session}", "{job} は履歴が失われた期間に進んだ可能性があるため保留されています。確認してから futago session release {session} を実行してください")
-	Sessions    = declare("sessions", "count", "{count} sessions have this problem", "{count} 件のセッションに同じ問題があります")
-	LateOver    = declare("late-over", "job", "{job} is no longer overdue", "{job} の期限超過は終了しました")
+	AwaitsUnit  = fact.Declare(fact.Kind{
+		Code: "job-awaits-unit", Params: "job day unit",
+		English:  "{job} for business day {day} still waits for unit {unit}",
+		Japanese: "業務日 {day} の {job} がユニット {unit} を待ち続けています",
+		See:      "futago sessions {unit}",
+	})
+	Restored = declare("restored", "job session", "{job} is held, because it may have gone on in a lost part of the history; check that, then use futago session release {session}", "{job} は履歴が失われた期間に進んだ可能性があるため保留されています。確認してから futago session release {session} を実行してください")
+	Sessions = declare("sessions", "count", "{count} sessions have this problem", "{count} 件のセッションに同じ問題があります")
+	LateOver = declare("late-over", "job", "{job} is no longer overdue", "{job} の期限超過は終了しました")
 )
 
 // The jobs that run elsewhere, and call a monitor.

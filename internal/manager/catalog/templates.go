@@ -27,8 +27,8 @@ func (e Editor) addPlanInputs(ctx context.Context, s *templates.Site, needsAgent
 func (e Editor) UseTemplate(ctx context.Context, in templates.TemplateIntent) (out templates.TemplateOutcome, _ error) {
 	err := e.edit(ctx, func(ctx context.Context, repeated bool) (plan, error) {
 		if repeated { // only the reply is needed, and a dropped template has no plan
-			planned, _ := e.planIntent(ctx, e.Replica.Machine.Index(), &in)
-			out = planned.Outcome()
+			plans, _ := e.planIntents(ctx, e.Replica.Machine.Index(), &in)
+			out = templates.OutcomeOf(plans)
 			return plan{}, nil
 		}
 		p, isNarrow, err := e.planForOneNode(ctx, &in, &out)
@@ -61,31 +61,43 @@ func (e Editor) planForOneNode(ctx context.Context, in *templates.TemplateIntent
 // planUse plans an intent, and replaces out with what it does.
 func (e Editor) planUse(ctx context.Context, in *templates.TemplateIntent, out *templates.TemplateOutcome) (p plan, _ error) {
 	x := e.Replica.Machine.Index()
-	planned, err := e.planIntent(ctx, x, in)
-	*out = planned.Outcome()
+	plans, err := e.planIntents(ctx, x, in)
+	*out = templates.OutcomeOf(plans)
 	if err != nil {
 		return p, err
 	}
 	draft := x.Edit()
 	var writes templates.Writes
-	if err := writes.Add(&planned, draft); err != nil {
-		return p, err
+	for i := range plans {
+		if err := writes.Add(&plans[i], draft); err != nil {
+			return p, err
+		}
 	}
 	p, out.Differences, err = e.planSite(ctx, x, draft, &writes)
 	return p, err
 }
 
-func (e Editor) planIntent(ctx context.Context, x *node.Index, in *templates.TemplateIntent) (none templates.Plan, _ error) {
+// planIntents returns a plan for each use that an intent changes. No two of them share a monitor.
+func (e Editor) planIntents(ctx context.Context, x *node.Index, in *templates.TemplateIntent) ([]templates.Plan, error) {
 	site, err := e.readSite(ctx, x)
 	if err != nil {
-		return none, err
+		return nil, err
 	}
+	intents, err := in.Each(site.all, site.Site)
+	plans := make([]templates.Plan, len(intents))
+	for i := 0; err == nil && i < len(intents); i++ {
+		plans[i], err = e.planIntent(ctx, site.all, site.Site, &intents[i])
+	}
+	return plans, err
+}
+
+func (e Editor) planIntent(ctx context.Context, all []templates.Available, site templates.Site, in *templates.TemplateIntent) (none templates.Plan, _ error) {
 	request := in.Request()
-	t, err := templates.FindFor(site.all, site.Site, in.Template, &request)
+	t, err := templates.FindFor(all, site, in.Template, &request)
 	if err != nil {
 		return none, err
 	}
-	if err := e.addPlanInputs(ctx, &site.Site, request.Applies()); err != nil {
+	if err := e.addPlanInputs(ctx, &site, request.Applies()); err != nil {
 		return none, err
 	}
 	if t.Account != "" {
@@ -96,7 +108,7 @@ func (e Editor) planIntent(ctx context.Context, x *node.Index, in *templates.Tem
 		site.Credentials = monitoring.NewCredentialSet(credentials)
 	}
 	site.InUse = e.inUse(ctx)
-	return t.Plan(site.Site, request)
+	return t.Plan(site, request)
 }
 
 // editWithTemplates makes an edit of nodes and scopes in which each node keeps its templates, or gets those that it names.

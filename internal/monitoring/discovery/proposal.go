@@ -127,7 +127,7 @@ func (p *proposer) summarise() {
 	if unused := slices.DeleteFunc(slices.Clone(p.scan.Settings.Credentials), answered); len(unused) > 0 {
 		p.out.Notes = append(p.out.Notes, "No host answered SNMP with credential "+human.Few(unused))
 	} else if len(p.scan.Settings.Credentials) == 0 && (!answered("") || slices.ContainsFunc(p.devices, func(c *candidate) bool { return !c.known && !c.has("snmp") })) {
-		p.out.Notes = append(p.out.Notes, "SNMP was tried only with the community public; name others with --credential")
+		p.out.Notes = append(p.out.Notes, "SNMP was tried only with the community public; to try others, scan with a credential")
 	}
 }
 

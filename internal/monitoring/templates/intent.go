@@ -12,7 +12,7 @@ import (
 
 // TemplateIntent is a request that the leader plans and commits in one log entry.
 type TemplateIntent struct {
-	Template string                `json:"template" maxLength:"64" example:"ping"`
+	Template string                `json:"template,omitempty" maxLength:"64" example:"ping" doc:"Required, except to resume every paused use of one node."`
 	Names    []string              `json:"names" minItems:"1" maxItems:"1000" doc:"Nodes, enrolled agents or scopes."`
 	Use      string                `json:"use,omitempty" maxLength:"32" doc:"The name of a further use, for another service of the same nodes. Default: their first use."`
 	Action   Action                `json:"action,omitempty" enum:"set,pause,resume,drop" doc:"What to do for the named nodes. Default: set."`
@@ -28,6 +28,26 @@ type TemplateIntent struct {
 	Offer   bool              `json:"offer,omitempty" doc:"Take the values that are not given from each node's offer. Without it, that is done only for a service which listens only on localhost."`
 	// Offered has those values, by node. A scope has an empty entry, and its members have their own.
 	Offered map[string]map[string]string `json:"-"`
+}
+
+// Each returns the intents for one use each that an intent stands for.
+func (in *TemplateIntent) Each(all []Available, s Site) (list []TemplateIntent, _ error) {
+	if in.Template != "" {
+		return []TemplateIntent{*in}, nil
+	}
+	if in.Action != Resume || len(in.Names) != 1 || in.Use != "" {
+		return nil, invalidf("template: is required, except to resume every paused use of one node")
+	}
+	uses, err := UsesOf(all, s, futago.FacilityID(in.Names[0]))
+	for i := range uses {
+		one := *in
+		one.Template, one.Use = uses[i].Template, uses[i].Use
+		isListed := slices.ContainsFunc(list, func(other TemplateIntent) bool { return other.Template == one.Template && other.Use == one.Use })
+		if uses[i].Paused && !isListed {
+			list = append(list, one)
+		}
+	}
+	return list, err
 }
 
 // Request returns the intent for a planner. recordsUses says that the monitors can hold the nodes' values.
@@ -62,18 +82,21 @@ type ChangedUse struct {
 	Before, After json.RawMessage
 }
 
-// Outcome summarises the plan.
-func (p *Plan) Outcome() TemplateOutcome {
-	out := TemplateOutcome{Uses: append([]Use{}, p.Uses...), Added: p.Added}
-	for i := range p.Monitors {
-		out.Monitors = append(out.Monitors, p.Monitors[i].Name)
-	}
-	slices.Sort(out.Monitors)
-	if p.Repository != nil {
-		for i := range p.Repository.Nodes {
+// OutcomeOf summarises the plans of an intent.
+func OutcomeOf(plans []Plan) TemplateOutcome {
+	out := TemplateOutcome{Uses: []Use{}}
+	for i := range plans {
+		p := &plans[i]
+		out.Uses = append(out.Uses, p.Uses...)
+		out.Added += p.Added
+		for i := range p.Monitors {
+			out.Monitors = append(out.Monitors, p.Monitors[i].Name)
+		}
+		for i := 0; p.Repository != nil && i < len(p.Repository.Nodes); i++ {
 			out.Nodes = append(out.Nodes, p.Repository.Nodes[i].ID)
 		}
 	}
+	slices.Sort(out.Monitors)
 	return out
 }
 

@@ -205,9 +205,9 @@ func (p *planner) prepare(n futago.Node) error {
 		case value == "" && p.wished:
 			return invalidf("node %s has no variable %s", n.ID, name).WithAction("set it under the template's name in the node's templates")
 		case value == "" && name == "url":
-			return invalidf("node %s has no variable url", n.ID).WithAction("pass --url")
+			return inputfact.VariableMissing.Error(futago.CodeInvalid, n.ID, name, "--url")
 		case value == "":
-			return invalidf("node %s has no variable %s", n.ID, name).WithAction("pass --set %s=VALUE", name)
+			return inputfact.VariableMissing.Error(futago.CodeInvalid, n.ID, name, "--set "+name+"=VALUE")
 		case value == n.Variables[name]:
 		default:
 			if err := checkVariable(name, value); err != nil {

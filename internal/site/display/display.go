@@ -134,6 +134,15 @@ type Link struct {
 	URLs []string `json:"urls" doc:"At the floating addresses, and then at each manager's own."`
 }
 
+// LinkAt returns the link to a path at each of some origins.
+func LinkAt(origins []string, path string) Link {
+	link := Link{Path: path, URLs: make([]string, len(origins))}
+	for i, origin := range origins {
+		link.URLs[i] = origin + path
+	}
+	return link
+}
+
 // Signer makes the keys of links. It is the key of the console's sessions, from which its own is derived.
 type Signer [32]byte
 

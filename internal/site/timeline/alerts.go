@@ -65,7 +65,7 @@ func (b *builder) addAlert(a *alert.Alert) {
 func historyEntry(a *alert.Alert, line alert.Entry) Entry {
 	e := Entry{
 		At: line.At, Kind: Alert, Node: a.Node, Who: line.By, Subject: alert.Subject{Name: a.Name, Key: a.Shown().Key}.Title(),
-		State: string(line.Priority), Text: line.Text, Fact: line.Fact, Alert: a.ID, Source: a.Source, Open: a.Open(),
+		State: string(line.Priority), Text: line.Text, Fact: line.Said(a.Source), Alert: a.ID, Source: a.Source, Open: a.Open(),
 	}
 	e.ByHand = a.Ending == alert.Closed
 	if line.Request != "" {

@@ -66,6 +66,7 @@ var remainingNotes = map[string]map[string]string{
 		"internal/site/configdir/templates.go":        "templates that the files do not name, or the role cannot read",
 	},
 	onlyReports: {
+		"httpapi/nodeaddition.go":                           "why the URL of a stored call monitor was not created",
 		"cmd/futago/internal/groupcmd/fence.go":             "the state of a fence device",
 		"cmd/futago/internal/recoverycmd/settings.go":       "the settings of a backup that a restore leaves out",
 		"cmd/futago/internal/sitecmd/importalertmanager.go": "what an import approximates",

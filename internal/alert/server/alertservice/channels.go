@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/catalog"
 	"github.com/futago/futago/internal/replica/clusterversion"
@@ -52,7 +53,9 @@ func (s Service) TestChannel(ctx context.Context, a service.Actor, name string, 
 	warnings, err := s.Courier.Test(sending, &c)
 	a.Request.Note(warnings...)
 	if err != nil {
-		return futago.Errorf(futago.CodeConflict, "channel %q failed from manager %s: %v", name, s.Env.Member, err)
+		failure := futago.Errorf(futago.CodeConflict, "channel %q failed from manager %s: %v", name, s.Env.Member, err)
+		failure.Fact = fact.InError(err)
+		return failure
 	}
 	if isStored && replica.Machine.Version() >= clusterversion.V9 {
 		s.reopenChannel(ctx, name)

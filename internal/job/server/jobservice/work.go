@@ -115,14 +115,16 @@ func (s Service) OperateWork(ctx context.Context, a service.Actor, id string, op
 	switch {
 	case err != nil:
 		return out, err
+	case op.Verb != work.VerbWaive && len(op.Also) > 0:
+		return out, futago.Errorf(futago.CodeInvalid, "also: applies only to waive")
 	case op.Verb == work.VerbWaive && op.DryRun:
-		return s.Scheduler.Waive(ctx, r, id, op.Comment, &record.Batch{})
+		return s.waive(ctx, r, id, &op, &record.Batch{})
 	case op.Verb == work.VerbWaive:
-		if out, err = s.Scheduler.Waive(ctx, r, id, op.Comment, &record.Batch{}); err != nil {
+		if out, err = s.waive(ctx, r, id, &op, &record.Batch{}); err != nil {
 			return out, err
 		}
 		err = s.WriteRecords(ctx, service.Replying(a, out), scheduler.WaiverSequence, func(b *record.Batch) (err error) {
-			out, err = s.Scheduler.Waive(ctx, r, id, op.Comment, b)
+			out, err = s.waive(ctx, r, id, &op, b)
 			return err
 		})
 		return out, err
@@ -144,6 +146,23 @@ func (s Service) OperateWork(ctx context.Context, a service.Actor, id string, op
 		term.Triggers.ReviewChanges(ctx, out.Session)
 	}
 	return out, err
+}
+
+// waive adds the waivers of an operation to a batch, and returns the outcome of the first.
+func (s Service) waive(ctx context.Context, r scheduler.Request, id string, op *work.WorkOperation, b *record.Batch) (work.WorkOutcome, error) {
+	first, err := s.Scheduler.Waive(ctx, r, id, op.Comment, b)
+	waived := map[string]bool{first.Work: true}
+	for i := 0; err == nil && i < len(op.Also); i++ {
+		var next work.WorkOutcome
+		var own record.Batch
+		next, err = s.Scheduler.Waive(ctx, r, op.Also[i], op.Comment, &own)
+		if !waived[next.Work] { // several IDs can name one piece
+			waived[next.Work] = true
+			b.Writes = append(b.Writes, own.Writes...)
+			b.Events = append(b.Events, own.Events...)
+		}
+	}
+	return first, err
 }
 
 func (s Service) request(a service.Actor) (scheduler.Request, error) {

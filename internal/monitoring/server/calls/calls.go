@@ -2,6 +2,7 @@
 package calls
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -87,14 +88,14 @@ func (r *Registry) Issue(ctx context.Context, monitor string, req monitoring.Cal
 		case !slices.Contains(nodes, req.Node):
 			return futago.Errorf(futago.CodeInvalid, "monitor %s has a URL for each of its nodes, such as %s", monitor, nodes[0]).WithAction("name a node with --on")
 		}
-		name, secret := nameOf(monitor, req.Node), rand.Text()
+		name, secret := nameOf(monitor, req.Node), cmp.Or(req.Secret, rand.Text())
 		l, found, err := logs.Get(ctx, replica.Records(), name)
 		switch {
 		case err != nil:
 			return err
 		case !found:
 			l = monitoring.CallLog{Monitor: monitor, Node: req.Node, Since: r.env.Now().UTC()}
-		case !req.Renew:
+		case !req.Renew && !bytes.Equal(l.Hash, hash(secret)):
 			return futago.Errorf(futago.CodeConflict, "the URL exists, and cannot be shown again").WithAction("replace it with --renew")
 		}
 		l.Hash = hash(secret)

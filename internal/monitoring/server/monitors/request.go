@@ -156,7 +156,7 @@ func (e *Engine) Test(ctx context.Context, m *monitoring.Monitor) ([]monitoring.
 		nodes = []*futago.Node{{ID: m.On, Platform: futago.PlatformOther}}
 	}
 	if len(nodes) == 0 || len(nodes) > maxTestNodes {
-		return nil, futago.Errorf(futago.CodeInvalid, "on: %s has %d nodes; a test needs 1 to %d", m.On, len(nodes), maxTestNodes).WithAction("name a node with --on")
+		return nil, futago.Errorf(futago.CodeInvalid, "on: %s has %d nodes; a test needs 1 to %d", m.On, len(nodes), maxTestNodes).WithAction("test it on one node")
 	}
 	purpose := signin.Test
 	if len(nodes) == 1 && m.SQL != nil { // for WinRM, futago winrm check does that
