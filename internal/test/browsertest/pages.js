@@ -96,8 +96,8 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
     const rows = all(".timeline tbody tr:has(time)"), isChange = (e) => e.subject?.includes("/") && ["added", "changed", "removed"].includes(e.state) && ["change", "silence"].includes(e.kind) || e.kind === "change";
     const listed = await everyEntry(filter), limit = Number(new URLSearchParams(filter).get("limit")) || Infinity;
     const entries = [...Map.groupBy(listed, (e) => isChange(e) ? `${e.at} ${e.who}` : e).values()].map((parts) => isChange(parts[0]) ? { ...parts[0], parts } : parts[0]).slice(0, limit);
-    const ownText = (e) => e.text?.split("\n")[0].replace("withheld: no route matches", "Nobody was notified")
-      .replace(/^removed: closed by hand.*/, "Resolved by hand").replace(/^closed by/, "resolved by").replace(/; (still owed|did not run|retry it|see futago).*/, "").slice(0, 200);
+    const ownText = (e) => e.text?.split("\n")[0]
+      .replace(/^removed: closed by hand.*/, "Resolved by hand").replace(/; (still owed|did not run|retry it|see futago).*/, "").slice(0, 200);
     const ofPart = (e, i) => [e.subject, ...i < 100 && e.diff?.slice(1) || []];
     const texts = (e) => (e.parts ? [e.who, ...e.parts.toReversed().flatMap(ofPart)] : [e.kind !== "failover" && e.state?.replace("removed", ""), e.node, e.subject, ownText(e)]).filter(Boolean);
     const shownParts = (row, e) => related && e.parts ? { ...e, parts: e.parts.filter((p) => words(".change > :first-child", row).includes(p.subject)) } : e;
