@@ -36,13 +36,10 @@ func (r shownRun) LogURL() string {
 	return "/api/v1/runs/" + url.PathEscape(r.Name) + "/log"
 }
 
-// Charset is that of the output, or "" for UTF-8.
+// Charset is that of the output, or "" if its node declares none.
 func (r shownRun) Charset() string { return r.charset }
 
 // Decoded converts the text of a stream for display.
 func (r shownRun) Decoded(raw futago.Output, o output) output {
-	if r.charset != "" {
-		o = o.with(charset.Document(raw.Tail, r.charset))
-	}
-	return o
+	return o.with(charset.Document(raw.Tail, r.charset))
 }

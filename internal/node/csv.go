@@ -209,9 +209,9 @@ func (e *Edit) ImportCSV(in io.Reader) error {
 		slices.Contains([]string{"total", "totals", "sum", "summe", "gesamt"}, textfile.Fold(id)) {
 		return invalid("line %d: %q looks like a row of totals", last.Line, id).WithAction("remove the row, or move it up if it is a node")
 	}
-	seen := map[string]bool{}
+	seen, isGuessed := map[string]bool{}, textfile.IsGuessed(file)
 	for _, r := range rows[1:] {
-		if err := e.putRow(table, r.Cells, seen); err != nil {
+		if err := e.putRow(table, r.Cells, seen, isGuessed); err != nil {
 			return fmt.Errorf("line %d: %w", r.Line, err)
 		}
 	}
@@ -244,7 +244,8 @@ func tableOf(head []string) (table []column, err error) {
 }
 
 // putRow changes the node of a line as its cells say, and its place in the scopes.
-func (e *Edit) putRow(table []column, cells []string, seen map[string]bool) error {
+// isGuessed says that the encoding of the file was detected.
+func (e *Edit) putRow(table []column, cells []string, seen map[string]bool, isGuessed bool) error {
 	id := cells[slices.IndexFunc(table, func(c column) bool { return c.name == "id" })]
 	if seen[id] {
 		return invalid("node %q appears twice", id)
@@ -258,7 +259,11 @@ func (e *Edit) putRow(table []column, cells []string, seen map[string]bool) erro
 		if cells[i] == strings.ReplaceAll(c.get(&r), "\r\n", "\n") {
 			continue // unchanged; CSV does not keep the kind of line end
 		}
-		if err := c.set(&r, cells[i]); err != nil {
+		err := c.set(&r, cells[i])
+		if err == nil && isGuessed && strings.HasPrefix(c.name, variablePrefix) {
+			err = textfile.CheckSecret(c.get(&r), c.get(&row{Node: MaskedNode(r.Node)}))
+		}
+		if err != nil {
 			return fmt.Errorf("%s: %w", c.name, err)
 		}
 	}

@@ -60,11 +60,12 @@ func TestImportCSV_Partly(t *testing.T) {
 
 func TestImportCSV_Refuses(t *testing.T) {
 	for in, want := range map[string]string{
-		"":                             "has no head",
-		"name\nx\n":                    "column id is missing",
-		"id,color\nx,red\n":            `column "color" is unknown; use id, name,`,
-		"id\na\nb\na\n":                `line 4: node "a" appears twice`,
-		"id\na\nTotal\n":               "line 3: \"Total\" looks like a row of totals",
+		"":                  "has no head",
+		"name\nx\n":         "column id is missing",
+		"id,color\nx,red\n": `column "color" is unknown; use id, name,`,
+		"id\na\nb\na\n":     `line 4: node "a" appears twice`,
+		"id\na\nTotal\n":    "line 3: \"Total\" looks like a row of totals",
+		"id,variable.DB_PASSWORD\nx,\x93\x8c\x8b\x9e-2027\n": "line 2: variable.DB_PASSWORD: the encoding of a secret is not guessed",
 		"id,id\nx,x\n":                 "twice",
 		"id,name\nx\n":                 "line 2",
 		"id\n\nx y\n":                  `line 3: node x y: "x y" is not a valid ID`,

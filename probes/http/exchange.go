@@ -102,7 +102,7 @@ func (c *call) read(res *http.Response, contains bool) error {
 	rest, err := io.Copy(io.Discard, io.LimitReader(body, limit+c.Drain+1))
 	c.page.Partial, c.page.Unfinished = rest > 0, rest > limit+c.Drain
 	if err == nil && (contains || c.Text) {
-		c.page.Text, err = webpage.Decode(c.Response.Body, kind)
+		err = c.page.Decode(c.Response.Body)
 	}
 	return err
 }

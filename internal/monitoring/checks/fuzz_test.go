@@ -19,8 +19,9 @@ func FuzzResponse(f *testing.F) {
 		for _, s := range series {
 			seriesKey(s.Labels, map[string]string{"job": "a"})
 		}
-		if text, err := webpage.Decode(body, contentType); err == nil && utf8.Valid(body) && !utf8.ValidString(text) {
-			t.Errorf("decoded as %q", text)
+		page := webpage.Page{Type: contentType}
+		if err := page.Decode(body); err == nil && !utf8.ValidString(page.Text) {
+			t.Errorf("decoded as %q", page.Text)
 		}
 	})
 }

@@ -49,6 +49,7 @@ func TestHTTPVerdicts(t *testing.T) {
 		"/deflate": page(packed(zlib.NewWriter, "Welcome"), "Content-Encoding", "deflate"), "/br": page("x", "Content-Encoding", "br"),
 		"/sjis": page(sjisError, "Content-Type", "text/html; charset=Shift_JIS"), "/meta": page("<meta charset=euc-kr>\xbf\xc0\xb7\xf9", "Content-Type", "text/html"),
 		"/bare": page("<p>"+sjisError+"</p>", "Content-Type", "text/html"), "/mislabelled": page("エラー", "Content-Type", "text/html; charset=Shift_JIS"),
+		"/gbk":     page("<p>\xcf\xb5\xcd\xb3\xce\xac\xbb\xa4</p>", "Content-Type", "text/html"),
 		"/utf16":   page("\xff\xfeE\x00r\x00r\x00", "Content-Type", "text/plain"),
 		"/nowhere": http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusFound) }),
 		"/echo": http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -69,6 +70,7 @@ func TestHTTPVerdicts(t *testing.T) {
 		`/gzip", contains: Welcome`: `^ok`, `/deflate", reject: Welcome`: `^critical .*matches`, `/gzip", method: HEAD`: `^ok`,
 		`/gzip", method: HEAD, reject: x`: `^unknown .*no body`, `/br"`: `^ok`, `/br", reject: Error`: `^unknown .*"br"`,
 		`/sjis", reject: エラー`: `^critical .*matches`, `/sjis", contains: エラー`: `^ok`, `/bare", reject: エラー`: `^critical .*matches`,
+		`/gbk", reject: 系统维护`: `^unknown .*declares no character set`, `/gbk", reject: Error`: `^ok`, `/bare", reject: 障害`: `^ok`,
 		`/mislabelled", reject: エラー`: `^critical .*matches`, `/meta", contains: 오류`: `^ok`, `/utf16", expect: ^Err$`: `^ok`,
 	} {
 		t.Run(fields, func(t *testing.T) { expect(t, want, `http: {url: "%s%s}`, s.URL, fields) })

@@ -36,7 +36,7 @@ type Resolver struct {
 	units map[futago.JobID][]string
 }
 
-// resolvedFile is a file that has references or placeholders.
+// resolvedFile is a file that has references or placeholders, or whose encoding was detected.
 type resolvedFile struct {
 	name string
 	list reflect.Type
@@ -44,6 +44,8 @@ type resolvedFile struct {
 	written, resolved json.RawMessage
 	// references are by token.
 	references map[string]secretref.Reference
+	// isGuessed says that its encoding was detected.
+	isGuessed bool
 }
 
 var (
@@ -53,10 +55,10 @@ var (
 	referenceKey = regexp.MustCompile(`(env|file)["']?\s*:`)
 )
 
-// NeedsResolver reports whether a file may have a reference or a placeholder. It does not parse the file.
+// NeedsResolver reports whether a file may have a reference, a placeholder or a misread secret. It does not parse the file.
 func NeedsResolver(file []byte) bool {
 	text, _ := textfile.Decode(file) // the parser reports the error
-	return strings.Contains(text, "${") || referenceKey.MatchString(text)
+	return strings.Contains(text, "${") || referenceKey.MatchString(text) || textfile.IsGuessed(file)
 }
 
 // Read returns the objects in the text of the file at path, which is "-" for standard input.
@@ -69,6 +71,7 @@ func Read[T any](r *Resolver, path string, text []byte) ([]T, error) {
 // ReadList is [Read] into an empty slice whose type is known only at run time.
 func (r *Resolver) ReadList(path string, text []byte, list reflect.Value) error {
 	f := resolvedFile{name: path, list: list.Type(), references: map[string]secretref.Reference{}}
+	f.isGuessed = textfile.IsGuessed(text)
 	var pairs []string
 	prefix := newKey()
 	err := yamljson.ReadWithReferences(text, list, func(ref secretref.Reference) string {
@@ -162,6 +165,9 @@ func (r *Resolver) checkFile(ctx context.Context, f resolvedFile) error {
 		ref, isReference := f.references[written.text]
 		if isReference && !hides(shown[written.path], ref) {
 			r.problems = append(r.problems, fmt.Sprintf("%s: line %d: %s", f.name, ref.Line, written.label))
+		}
+		if err := textfile.CheckSecret(written.text, shown[written.path]); err != nil && f.isGuessed {
+			return fmt.Errorf("%s: %w", written.label, err)
 		}
 		for _, m := range placeholder.FindAllStringSubmatch(written.text, -1) {
 			if !strings.Contains(shown[written.path], m[0]) {

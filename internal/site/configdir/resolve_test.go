@@ -69,7 +69,9 @@ func TestLoad(t *testing.T) {
 		"named env":       {[]string{"jobs.yaml", job("{env: {env: plain, file: plain, DB_PASSWORD: {env: TOKEN}}}")}, []string{`{"DB_PASSWORD":"t0ken","env":"plain","file":"plain"}`}},
 		"stored variable": {[]string{"triggers.yaml", trigger("STORED")}, []string{`"STORED":"t0ken"`}},
 		"new variable":    {[]string{"triggers.yaml", trigger("NEW"), "jobs.yaml", "{id: u, variables: [{name: NEW, type: secret, ask: q}]}"}, []string{`"NEW":"t0ken"`}},
+		"Shift_JIS":       {[]string{"monitors.yaml", monitor("contains: \x93\x8c\x8b\x9e, password: ascii")}, []string{"password"}},
 
+		"guessed secret": {[]string{"monitors.yaml", monitor("password: \x93\x8c\x8b\x9e-2027")}, []string{"error", "password: the encoding of a secret is not guessed"}},
 		"all missing": {
 			[]string{"monitors.yaml", monitor("password: {env: UNSET_IN_TEST},\n proxy_password: {env: EMPTY}"), "intake.yaml", "communities: [{file: none}, {file: large}]", "large", strings.Repeat("x", maxSecretBytes+1)},
 			[]string{"line 1: the environment variable UNSET_IN_TEST is not set", "line 2: the environment variable EMPTY is empty", "none: no such file", "large exceeds the limit"},

@@ -34,6 +34,24 @@ func encodingOf(b []byte, declared string) encoding.Encoding {
 	return e
 }
 
+// Guessed returns the character set that [Document] reads undeclared text as, or "" if it needs no guess.
+func Guessed(b []byte) string {
+	marked, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), b)
+	if len(marked) != len(b) || utf8.Valid(marked) {
+		return ""
+	}
+	return guess(b)
+}
+
+// CanEncode reports whether a character set has all characters of a text.
+func CanEncode(name, text string) bool {
+	e, err := htmlindex.Get(name)
+	if err == nil {
+		_, err = e.NewEncoder().String(text)
+	}
+	return err == nil
+}
+
 // Canonical returns the standard name of a character set, or "" if the label is unknown.
 func Canonical(label string) string {
 	e, err := htmlindex.Get(label)

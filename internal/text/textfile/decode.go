@@ -17,11 +17,35 @@ func Decode(file []byte) (string, error) {
 	if bytes.HasPrefix(file, []byte("PK\x03\x04")) || bytes.HasPrefix(file, []byte("\xd0\xcf\x11\xe0")) {
 		return "", futago.Errorf(futago.CodeInvalid, "the file is a workbook or an archive, not text").WithAction("save it as CSV UTF-8")
 	}
+	// Only half-width katakana makes Shift_JIS look like EUC-JP, and then nothing tells which is meant.
+	isAmbiguous := charset.Guessed(file) == charset.ShiftJIS && !strings.Contains(charset.Document(file, charset.EUCJP), "\uFFFD")
+	if isAmbiguous {
+		return "", futago.Errorf(futago.CodeInvalid, "the text could be Shift_JIS or EUC-JP").WithAction("save the file as UTF-8")
+	}
 	return checked(file, charset.Document(file, ""))
+}
+
+// IsGuessed reports whether [Decode] detects the encoding of a file, which its secrets must not depend on.
+func IsGuessed(file []byte) bool { return charset.Guessed(file) != "" }
+
+// CheckSecret refuses a value from such a file if its masked form hides a character that is not ASCII.
+func CheckSecret(value, masked string) error {
+	beyondASCII := func(s string) int { return len(s) - utf8.RuneCountInString(s) }
+	if beyondASCII(value) > beyondASCII(masked) {
+		return futago.Errorf(futago.CodeInvalid, "the encoding of a secret is not guessed").WithAction("save the file as UTF-8")
+	}
+	return nil
 }
 
 // Secret is [Decode] for a file with a password or a key, whose encoding must not be guessed.
 func Secret(file []byte) (string, error) { return checked(file, TrimBOM(file)) }
+
+// SecretLine returns the first line of a [Secret].
+func SecretLine(file []byte) (string, error) {
+	text, err := Secret(file)
+	line, _, _ := strings.Cut(text, "\n")
+	return line, err
+}
 
 // checked refuses a text that decoding has damaged, and unifies its line ends.
 func checked(file []byte, text string) (string, error) {

@@ -24,6 +24,8 @@ func TestTable(t *testing.T) {
 		{"id\ra\r", "[{1 [id]} {2 [a]}]"},
 		{"id,name\na,b,c", `line 2: column 3 has the value "c" but no name`},
 		{"\ufeffid\n\xff", "line 2: the text is in an unknown or mixed encoding"},
+		{"id,name\na,\xbd\xc2\xc3\xab", "the text could be Shift_JIS or EUC-JP"},
+		{"id,name\na,\xc3\xbd\xc4", "[{1 [id name]} {2 [a ﾃｽﾄ]}]"},
 		{"PK\x03\x04", "the file is a workbook"},
 	} {
 		rows, err := textfile.Table([]byte(c[0]), "id")

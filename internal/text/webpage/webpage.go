@@ -40,6 +40,8 @@ type Page struct {
 	// Type is the header Content-Type.
 	Type string
 	Text string
+	// Guessed is the character set that Text was read as, if the page declares none and is not UTF-8.
+	Guessed string
 	// Partial says that the body is longer than the part that was kept, and Unfinished that
 	// its end was not read.
 	Partial, Unfinished bool
@@ -79,15 +81,22 @@ func inflate(body *bufio.Reader, name string) (io.Reader, error) {
 	return flate.NewReader(body), nil
 }
 
-// Decode returns a body as UTF-8. Its Content-Type or a meta element declares its character set.
-func Decode(body []byte, contentType string) (string, error) {
-	_, name, certain := htmlcharset.DetermineEncoding(body, contentType)
+// Decode sets the page's text from its body. Its Content-Type or a meta element declares its character set.
+func (p *Page) Decode(body []byte) error {
+	_, name, certain := htmlcharset.DetermineEncoding(body, p.Type)
 	if name == "replacement" {
-		return "", fmt.Errorf("%w in %q", ErrEncoding, contentType)
+		return fmt.Errorf("%w in %q", ErrEncoding, p.Type)
 	}
 	isUndeclared := name == "windows-1252" && !certain // the standard's default
 	if isUndeclared {
-		name = ""
+		p.Guessed = charset.Guessed(body)
+		name = p.Guessed
 	}
-	return charset.Document(body, name), nil
+	p.Text = charset.Document(body, name)
+	return nil
+}
+
+// MayHide reports whether a pattern has characters that the page could not have, as it was read.
+func (p *Page) MayHide(pattern string) bool {
+	return p.Guessed != "" && !charset.CanEncode(p.Guessed, pattern)
 }

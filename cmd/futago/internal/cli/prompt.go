@@ -21,7 +21,7 @@ func ReadPassword(e *Env) (string, error) {
 		if line == "" && err != nil {
 			return "", futago.Errorf(futago.CodeInvalid, "no password on standard input").Wrap(err)
 		}
-		return strings.TrimRight(line, "\r\n"), nil
+		return textfile.SecretLine([]byte(line))
 	}
 	first, err := Ask(e, "Password: ")
 	if err != nil {

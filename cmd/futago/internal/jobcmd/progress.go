@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/site/operation"
+	"github.com/futago/futago/internal/text/charset"
 )
 
 // chronicle tells how a session goes on, a line for each thing that happens.
@@ -130,7 +131,9 @@ func (c *chronicle) firstFailure(whole *futago.SessionTree) string {
 	first := slices.MinFunc(failed, func(a, b futago.SessionRun) int { return a.EndedAt.Compare(b.EndedAt) })
 	text := first.Detail
 	if run, err := c.client.Run(c.Ctx, first.Run); err == nil && run.Result != nil { // a role may not read output
-		text = cmp.Or(strings.TrimSpace(string(run.Result.Stderr.Tail)), strings.TrimSpace(string(run.Result.Stdout.Tail)), text)
+		declared := runcmd.CharsetOf(c.Env, run.Name)
+		decoded := func(o futago.Output) string { return strings.TrimSpace(charset.Document(o.Tail, declared)) }
+		text = cmp.Or(decoded(run.Result.Stderr), decoded(run.Result.Stdout), text)
 	}
 	text = fmt.Sprintf("; job %s failed on %s: %.300s", first.Job, first.Node, cli.Printable(text[strings.LastIndexByte(text, '\n')+1:]))
 	return fmt.Sprintf("%s; see futago session log %s %s", strings.TrimSuffix(text, ": "), c.id, first.Job)

@@ -111,11 +111,13 @@ func (c *monitorAddCmd) account(e *cli.Env) (account *monitoring.Login, err erro
 	case c.PasswordFile != "":
 		var text []byte
 		text, err = cli.ReadFile(c.PasswordFile)
-		password, _, _ = strings.Cut(textfile.TrimBOM(text), "\n")
+		if err == nil {
+			password, err = textfile.SecretLine(text)
+		}
 	case c.User != "":
 		password, err = cli.ReadPassword(e)
 	default:
 		return account, nil
 	}
-	return &monitoring.Login{User: c.User, Password: resource.Secret(strings.TrimSuffix(password, "\r"))}, err
+	return &monitoring.Login{User: c.User, Password: resource.Secret(password)}, err
 }

@@ -14,23 +14,26 @@ import (
 // RunPen returns a writer that displays a run's output in its node's character set.
 func RunPen(e *cli.Env, out *paper, run, prefix string) *pen {
 	p := out.pen(prefix)
-	p.charset = sync.OnceValue(func() string {
-		c, err := e.Client()
-		if err != nil {
-			return ""
-		}
-		defer c.Close()
-		_, id := futago.CutRunName(run)
-		var node futago.Node
-		_ = c.Get(e.Ctx, cli.NodesPath+"/"+url.PathEscape(string(id)), nil, &node) // without the node, output is read as UTF-8
-		return charset.OfNode(node.Variables)
-	})
+	p.charset = sync.OnceValue(func() string { return CharsetOf(e, run) })
 	return p
+}
+
+// CharsetOf returns the character set that a run's node declares, or "".
+func CharsetOf(e *cli.Env, run string) string {
+	c, err := e.Client()
+	if err != nil {
+		return ""
+	}
+	defer c.Close()
+	_, id := futago.CutRunName(run)
+	var node futago.Node
+	_ = c.Get(e.Ctx, cli.NodesPath+"/"+url.PathEscape(string(id)), nil, &node) // without the node, it is detected
+	return charset.OfNode(node.Variables)
 }
 
 // converts reports whether b needs the node's character set. UTF-8 output costs no request.
 func (p *pen) converts(b []byte) bool {
-	return p.charset != nil && !utf8.Valid(b) && p.charset() != ""
+	return p.charset != nil && !utf8.Valid(b)
 }
 
 func (p *pen) decode(b []byte) string {
@@ -43,7 +46,7 @@ func (p *pen) decode(b []byte) string {
 // complete returns how much of b can be written without splitting a character.
 func (p *pen) complete(b []byte) int {
 	n := ready(b, p.prefix != "")
-	if !p.converts(b) {
+	if !p.converts(b[:n]) {
 		return n
 	}
 	for i, c := range slices.Backward(b[:n]) {

@@ -104,11 +104,12 @@ func (c *containerManagerCmd) password() (string, error) {
 	}
 	if c.AdminPasswordFile != "" {
 		text, err := cli.ReadFile(c.AdminPasswordFile)
+		if err == nil {
+			password, err = textfile.SecretLine(text)
+		}
 		if err != nil {
 			return "", err
 		}
-		line, _, _ := strings.Cut(textfile.TrimBOM(text), "\n")
-		password = strings.TrimSuffix(line, "\r")
 	}
 	if password == "" {
 		return "", futago.Errorf(futago.CodeInvalid, "the first start needs a password").WithAction("set %s or %[1]s_FILE", passwordVariable)

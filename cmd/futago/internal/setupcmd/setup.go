@@ -16,7 +16,6 @@ import (
 	"os/user"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"syscall"
 	"time"
 
@@ -133,8 +132,9 @@ func (c *SetupCmd) readPassword() error {
 		return nil
 	}
 	text, err := cli.ReadFile(c.AdminPasswordFile)
-	line, _, _ := strings.Cut(textfile.TrimBOM(text), "\n")
-	c.password = strings.TrimSuffix(line, "\r")
+	if err == nil {
+		c.password, err = textfile.SecretLine(text)
+	}
 	return err
 }
 

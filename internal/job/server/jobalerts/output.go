@@ -107,22 +107,13 @@ func (r *round) output(ctx context.Context, of *futago.SessionRun, more []string
 	node, _ := r.replica.Machine.Index().Node(run.Facility)
 	for i, stream := range []futago.Output{run.Result.Stdout, run.Result.Stderr} {
 		masked := runoutput.NewMasker(secrets).Next(stream.Tail, true)
-		lines := tail(decoded(masked, &node))
+		lines := tail([]byte(charset.Document(masked, charset.OfNode(node.Variables))))
 		if lines != "" {
 			// The heading has only names, so it suits a message in any language.
 			text += fmt.Sprintf("%s (%s), %s:\n%s\n", of.Job, run.Facility, []string{futago.Stdout, futago.Stderr}[i], lines)
 		}
 	}
 	return text, nil
-}
-
-// decoded converts output from its node's character set, if it has one.
-func decoded(output []byte, node *futago.Node) []byte {
-	setting := charset.OfNode(node.Variables)
-	if setting == "" {
-		return output
-	}
-	return []byte(charset.Document(output, setting))
 }
 
 // tail returns the last lines of output as printable text.

@@ -169,7 +169,8 @@ func (c *converter) receiver(r *receiver) {
 func (x *integration) secret(value, file string) string {
 	if file != "" {
 		data, err := x.ReadFile(file)
-		value, x.err = strings.TrimSpace(textfile.TrimBOM(data)), cmp.Or(x.err, err)
+		text, undecodable := textfile.Secret(data)
+		value, x.err = strings.TrimSpace(text), cmp.Or(x.err, err, undecodable)
 	}
 	if strings.Contains(value, "{{") {
 		x.err = cmp.Or(x.err, errors.New("its address or key is a template"))
