@@ -128,6 +128,7 @@ func TestConsoleKeyReportsItsEffect(t *testing.T) {
 		c.Open(c.base + "/alerts?show=all")
 		c.Until(fmt.Sprintf(`((row) => {
 			delete row.dataset.owner;
+			document.querySelector("#alert-form").elements.for.value = ""; // a duration would begin again
 			row.querySelector(".subject a").focus();
 			return document.activeElement.dispatchEvent(new KeyboardEvent("keydown", {key: "a", bubbles: true}));
 		})(document.querySelector(%q))`, row))

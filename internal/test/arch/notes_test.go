@@ -86,6 +86,7 @@ var remainingNotes = map[string]map[string]string{
 		"internal/monitoring/discovery/proposal.go":         "what a scan has found",
 		"internal/monitoring/discovery/templates.go":        "what a scan has found",
 		"internal/monitoring/templates/reconcile.go":        "the notes of its plans",
+		"internal/site/configdir/apply.go":                  "the doubts of the manager",
 		"internal/site/configdir/derived.go":                "the notes of the templates",
 		"internal/site/configdir/losses.go":                 "the notes of dry runs",
 		"internal/site/importer/alertmanager/import.go":     "what an import approximates",
@@ -96,9 +97,9 @@ var remainingNotes = map[string]map[string]string{
 }
 
 var (
-	givesNote = regexp.MustCompile(`warning\.Add\(|Request\.Note\(|\bwarnf?\((ctx, |input|fact\.|")|[nN]otes = append|Warnings = append|writer\.warnings = append|\tWarn: +func\(\w+ \*`)
-	// writesNoNotes matches the files whose warnings go to a log, and the notes of a calendar's days.
-	writesNoNotes = regexp.MustCompile(`^agent/|^internal/calendar/|sso|_test\.go$`)
+	givesNote = regexp.MustCompile(`\b(c|client)\.Warn\(|\bwarn\((text|name|fmt\.)|Request\.Note\(|\bwarnf?\((ctx, |input|fact\.|")|[nN]otes = append|Warnings = append|writer\.warnings = append|\tWarn: +func\(\w+ \*`)
+	// writesNoNotes matches the files whose warnings go to a log, those that only carry warnings, and the notes of a calendar's days.
+	writesNoNotes = regexp.MustCompile(`^agent/|^internal/(calendar|client|resource/warning)/|sso|_test\.go$`)
 )
 
 func TestEveryNoteHasAReason(t *testing.T) {
