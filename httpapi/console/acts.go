@@ -144,9 +144,9 @@ func (e *timelineRow) partsText() string {
 	return strings.Join(lines, "\n")
 }
 
-// withoutHeader drops the line numbers that begin a diff.
+// withoutHeader drops the line numbers that begin a diff, unless the name of an item follows them.
 func withoutHeader(diff []string) []string {
-	if len(diff) > 0 && strings.HasPrefix(diff[0], "@@") {
+	if len(diff) > 0 && strings.HasPrefix(diff[0], "@@") && strings.HasSuffix(diff[0], "@@") {
 		return diff[1:]
 	}
 	return diff

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tidwall/gjson"
+
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
@@ -91,7 +93,16 @@ func (q Query) selects(e *Entry) bool {
 		return false
 	}
 	return cmp.Or(q.Who, e.Who) == e.Who && cmp.Or(q.Outcome, e.Outcome) == e.Outcome && (strings.Contains(e.Request, q.Object) ||
-		slices.ContainsFunc(e.Changes, func(c Change) bool { return strings.Contains(c.Object, q.Object) }))
+		slices.ContainsFunc(e.Changes, func(c Change) bool { return c.matches(q.Object) }))
+}
+
+// matches reports whether a text is part of the path of the changed object, or of a node whose own values it changes.
+func (c Change) matches(part string) bool {
+	if strings.Contains(c.Object, part) {
+		return true
+	}
+	nodes := slices.Concat(gjson.GetBytes(c.Before, "uses.#.node").Array(), gjson.GetBytes(c.After, "uses.#.node").Array())
+	return slices.ContainsFunc(nodes, func(id gjson.Result) bool { return strings.Contains("nodes/"+id.Str, part) })
 }
 
 // Page lists entries, newest first.

@@ -73,4 +73,10 @@ func TestAuditOfOneNodesValue(t *testing.T) {
 	if !isOfOneNode || hasSecret || len(got) > 2048 {
 		t.Errorf("the entry has %d bytes: %s", len(got), got)
 	}
+	for node, want := range map[string]bool{"nodes/w1": true, "nodes/w2": false} {
+		found, _ := admin.do(200, "GET", "audit?object="+node, "")
+		if strings.Contains(found, "4321") != want {
+			t.Errorf("a search for %s finds %s", node, found)
+		}
+	}
 }
