@@ -136,6 +136,17 @@ func TestConsoleKeyReportsItsEffect(t *testing.T) {
 	}
 }
 
+func TestConsoleAsksBeforeItTakesAnAlertOver(t *testing.T) {
+	c := newSmallSite(t)
+	id := c.admin.awaitAlerts("name=port", 3, (*alert.Alert).Open)[0].ID
+	c.admin.do(200, "POST", "alerts/operations", fmt.Sprintf(`{"action":"acknowledge","ids":[%d],"owner":"colleague"}`, id))
+	c.Open(fmt.Sprint(c.base, "/alerts/", id))
+	c.Click("#alert-form button", "Acknowledge")
+	c.See("#confirm h2", "Take this alert over from colleague?")
+	c.Click("#confirm button", "Yes")
+	c.See("#toasts", "Acknowledged: 1")
+}
+
 // TestConsoleStartsOnSomeNodes narrows a start on a scope, of whose nodes only n1 has an agent.
 func TestConsoleStartsOnSomeNodes(t *testing.T) {
 	c := newSmallSite(t)

@@ -235,6 +235,7 @@ func TestConsoleWorkOfAUnit(t *testing.T) {
 		c.Menu("[data-unit=send]", "button", "Waive all")
 		c.Click("#confirm button", "Yes")
 		c.See(".empty", "No work is unfinished")
+		c.See("#toasts", "Waived: ")
 	})
 	loaded, err := os.ReadFile(dir + "/out/load")
 	c.admin.s.must(err)

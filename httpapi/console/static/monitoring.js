@@ -36,6 +36,14 @@
       button.value === "silence" && !button.form.elements.for.value ? t("A silence needs a duration.") : "",
     );
   });
+  // An alert's own page asks before a colleague's acknowledgement is replaced, as the list does.
+  $("#alert-form")?.addEventListener("click", async (e) => {
+    const owner = $("[data-history]")?.dataset.owner,
+      button = e.target;
+    if (!owner || button.name !== "verb" || button.value !== "acknowledge") return;
+    e.preventDefault();
+    if (await ui.confirm(t("Take this alert over from {}?", owner))) button.form.requestSubmit(button);
+  });
   // In the list of alerts, j and k move between the rows, and a acknowledges the current one.
   async function acknowledge(row) {
     const { owner } = row.dataset,

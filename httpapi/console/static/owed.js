@@ -64,6 +64,7 @@
       } finally {
         removeEventListener("beforeunload", stay);
       }
+      ui.flash(waives ? t("Waived: {}", ids.length) : t("Retried: {}", ids.length));
       location.reload();
     });
   }
