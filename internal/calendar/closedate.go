@@ -10,7 +10,7 @@ import (
 type minutes [2 * minutesOfDay]bool
 
 // CloseDates returns the rules of a calendar after some dates were closed. others has the calendars that it may name.
-// A date loses its own hours and its night, but not the night of the day c. One without hours gets no rule.
+// A date loses its own hours and its night, but not the night of the day before. One without hours gets no rule.
 func CloseDates(given futago.Calendar, others []futago.Calendar, dates []futago.Date, note string) ([]futago.CalendarRule, error) {
 	given.TimeZone = "UTC" // it may have none yet, and hours are by the clock
 	k := compiler{given: map[string]*futago.Calendar{}, made: map[string]*Calendar{}}
@@ -37,11 +37,10 @@ func CloseDates(given futago.Calendar, others []futago.Calendar, dates []futago.
 // so where it overlaps those of the day before or after, an open rule keeps them.
 func (c *Calendar) closing(date futago.Date, note string) (rules []futago.CalendarRule) {
 	closed := c.own(date)
-	endsAtMidnight := !slices.Contains(closed[minutesOfDay:], true)
 	wholeDay := minutesIn([]hours{{0, minutesOfDay}})
 	lastNight := c.kept(date-1, &wholeDay, -minutesOfDay)
-	if endsAtMidnight && lastNight == (minutes{}) {
-		closed = wholeDay
+	for m := range minutesOfDay { // also those that are not open now, because the hours may be edited later
+		closed[m] = closed[m] || !lastNight[m+minutesOfDay]
 	}
 	for _, step := range []int{-1, 1} {
 		neighbour := date + futago.Date(step)

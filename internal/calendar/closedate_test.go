@@ -60,6 +60,15 @@ func TestCloseDateInNightsAndWeekends(t *testing.T) {
 	}
 }
 
+func TestClosedDateStaysClosedWhenItsNightBeginsEarlier(t *testing.T) {
+	closed, _ := afterClosing(t, []futago.CalendarRule{{Days: []string{"mon-fri"}, Hours: []string{"22:00-30:00"}}}, 2)
+	closed.Rules[len(closed.Rules)-1].Hours = []string{"20:00-30:00"}
+	_, hours := afterClosing(t, closed.Rules)
+	if want := []string{"00:00-06:00", "20:00-24:00"}; !slices.Equal(hours[2:4], want) {
+		t.Errorf("Wednesday and Thursday have %q, want %q", hours[2:4], want)
+	}
+}
+
 func TestCloseDateWithoutNightsIsOnePlainRule(t *testing.T) {
 	office := []futago.CalendarRule{{Days: []string{"mon-fri"}, Hours: []string{"09:00-17:00"}}}
 	closed, _ := afterClosing(t, office, 1, 1, 6)
