@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -109,7 +110,11 @@ func (l *shownLog) contentType() string {
 	if l.Format != "text" {
 		return formNDJSON
 	}
-	return "text/plain; charset=" + cmp.Or(charset.Canonical(l.charset), charset.UTF8)
+	name := charset.Canonical(l.charset)
+	if result := l.run.Result; name == "" && result != nil {
+		name = charset.Guessed(slices.Concat(result.Stdout.Tail, result.Stderr.Tail))
+	}
+	return "text/plain; charset=" + cmp.Or(name, charset.UTF8)
 }
 
 func (l *shownLog) write() error {

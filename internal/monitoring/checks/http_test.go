@@ -49,6 +49,7 @@ func TestHTTPVerdicts(t *testing.T) {
 		"/deflate": page(packed(zlib.NewWriter, "Welcome"), "Content-Encoding", "deflate"), "/br": page("x", "Content-Encoding", "br"),
 		"/sjis": page(sjisError, "Content-Type", "text/html; charset=Shift_JIS"), "/meta": page("<meta charset=euc-kr>\xbf\xc0\xb7\xf9", "Content-Type", "text/html"),
 		"/bare": page("<p>"+sjisError+"</p>", "Content-Type", "text/html"), "/mislabelled": page("エラー", "Content-Type", "text/html; charset=Shift_JIS"),
+		"/default": page("<p>"+sjisError+"</p>", "Content-Type", "text/html; charset=UTF-8"),
 		"/gbk":     page("<p>\xcf\xb5\xcd\xb3\xce\xac\xbb\xa4</p>", "Content-Type", "text/html"),
 		"/utf16":   page("\xff\xfeE\x00r\x00r\x00", "Content-Type", "text/plain"),
 		"/nowhere": http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusFound) }),
@@ -71,6 +72,7 @@ func TestHTTPVerdicts(t *testing.T) {
 		`/gzip", method: HEAD, reject: x`: `^unknown .*no body`, `/br"`: `^ok`, `/br", reject: Error`: `^unknown .*"br"`,
 		`/sjis", reject: エラー`: `^critical .*matches`, `/sjis", contains: エラー`: `^ok`, `/bare", reject: エラー`: `^critical .*matches`,
 		`/gbk", reject: 系统维护`: `^unknown .*declares no character set`, `/gbk", reject: Error`: `^ok`, `/bare", reject: 障害`: `^ok`,
+		`/default", reject: エラー`:     `^critical .*matches`,
 		`/mislabelled", reject: エラー`: `^critical .*matches`, `/meta", contains: 오류`: `^ok`, `/utf16", expect: ^Err$`: `^ok`,
 	} {
 		t.Run(fields, func(t *testing.T) { expect(t, want, `http: {url: "%s%s}`, s.URL, fields) })

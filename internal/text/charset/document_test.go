@@ -35,7 +35,7 @@ func TestDocumentWithOneName(t *testing.T) {
 	for e, names := range map[encoding.Encoding]string{
 		japanese.ShiftJIS:   kanji + " 髙橋 ﾃｽﾄ",
 		japanese.EUCJP:      kanji,
-		charmap.Windows1252: "München Société Größe Ärzte São Málaga Genève Noël España 45°C Århus",
+		charmap.Windows1252: "München Société Größe Ärzte São Málaga Genève Noël España 45°C Århus O’Brien d’Orsay",
 	} {
 		for name := range strings.FieldsSeq(names) {
 			file := "id,name,address\r\nweb1," + name + ",10.0.0.1\r\n"

@@ -103,6 +103,10 @@ func scoreShiftJIS(b []byte) int {
 			if b[i+1] < 0x80 && s < scoreCommon && i > 0 && isLetter(b[i-1]) && (i+2 == len(b) || b[i+2] < 0x80) {
 				s = scoreStray
 			}
+			isApostrophe := c == 0x92 && i > 0 && i+2 < len(b) && isLetter(b[i-1]) && isLetter(b[i+1]) && isLetter(b[i+2]) // of Windows-1252
+			if isApostrophe {
+				s = scoreStray
+			}
 			sum += s
 			i++
 		}

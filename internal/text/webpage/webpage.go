@@ -40,7 +40,7 @@ type Page struct {
 	// Type is the header Content-Type.
 	Type string
 	Text string
-	// Guessed is the character set that Text was read as, if the page declares none and is not UTF-8.
+	// Guessed is the character set that Text was read as, if the page is not UTF-8 and declares no other.
 	Guessed string
 	// Partial says that the body is longer than the part that was kept, and Unfinished that
 	// its end was not read.
@@ -87,8 +87,9 @@ func (p *Page) Decode(body []byte) error {
 	if name == "replacement" {
 		return fmt.Errorf("%w in %q", ErrEncoding, p.Type)
 	}
-	isUndeclared := name == "windows-1252" && !certain // the standard's default
-	if isUndeclared {
+	// Those two are the defaults of the standard and of many servers, so they say little.
+	isDefault := name == "windows-1252" && !certain || name == charset.UTF8
+	if isDefault {
 		p.Guessed = charset.Guessed(body)
 		name = p.Guessed
 	}
