@@ -37,13 +37,7 @@ func withAudit(a *API, op *huma.Operation, f handler) handler {
 			d.Detail = arguments(b)
 		}
 		watchObjects(ctx, a, request, d)
-		out, err := f(ctx, in)
-		if err == nil && subjectOf(exchangeOf(ctx)).kind == nil {
-			for _, difference := range differencesIn(out) {
-				d.Changes = append(d.Changes, access.ImportChange(difference))
-			}
-		}
-		return out, err
+		return f(ctx, in)
 	}
 }
 
@@ -57,16 +51,16 @@ func saysDryRun(v reflect.Value) bool {
 	return dry.IsValid() && dry.Bool()
 }
 
-// differencesIn returns what an operation's output says about nodes and scopes.
-func differencesIn(out reflect.Value) []node.Difference {
-	switch reply := out.Interface().(type) {
-	case *body[Imported]:
-		return reply.Body.Differences
-	case *body[any]:
-		imported, _ := reply.Body.(Imported) // any other reply has none
-		return imported.Differences
+// auditDifferences adds a change of nodes and scopes to the request's audit entry. A request
+// for one object has that object instead.
+func auditDifferences(ctx context.Context, differences []node.Difference) {
+	if subjectOf(exchangeOf(ctx)).kind != nil {
+		return
 	}
-	return nil
+	d := draftOf(ctx)
+	for _, difference := range differences {
+		d.Changes = append(d.Changes, access.ImportChange(difference))
+	}
 }
 
 // watchObjects adds the objects that a request changes to its audit entry. They are read while no

@@ -164,5 +164,8 @@ func (a *API) edit(ctx context.Context, who service.Actor, f func(*node.Edit) er
 	out := Imported{DryRun: who.Request.DryRun}
 	done, err := a.services(ctx).Nodes.ChangeRepository(ctx, who, f)
 	out.Differences = done
+	if err == nil && !out.DryRun {
+		auditDifferences(ctx, done)
+	}
 	return &body[Imported]{out}, err
 }

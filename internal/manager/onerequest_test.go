@@ -65,6 +65,7 @@ func (r remote) checkNodeAddition() {
 	}
 	r.stores("nodes/db1", `"DB"`, `"linux-host"`)
 	r.stores("silences/install", `"db1"`)
+	r.await("audit?object=nodes/db1", `"scopes/DB"`)
 	r.do(412, "POST", "repository/additions", valid)
 }
 

@@ -48,6 +48,9 @@ func maskAudit(entries []access.Entry) {
 				if masked, err := k.JSON().Mask(*doc); err == nil && bytes.Count(masked, []byte(futago.Masked)) > bytes.Count(*doc, []byte(futago.Masked)) {
 					*doc, isClean = masked, false
 				}
+				if masked := withMaskedVariables(k, *doc); !bytes.Equal(masked, *doc) {
+					*doc, isClean = masked, false
+				}
 			}
 		}
 		if isClean {
