@@ -139,7 +139,7 @@ func TestConsoleKeyReportsItsEffect(t *testing.T) {
 func TestConsoleAsksBeforeItTakesAnAlertOver(t *testing.T) {
 	c := newSmallSite(t)
 	id := c.admin.awaitAlerts("name=port", 3, (*alert.Alert).Open)[0].ID
-	c.admin.do(200, "POST", "alerts/operations", fmt.Sprintf(`{"action":"acknowledge","ids":[%d],"owner":"colleague"}`, id))
+	c.admin.do(204, "POST", "alerts/operations", fmt.Sprintf(`{"action":"acknowledge","ids":[%d],"owner":"colleague"}`, id))
 	c.Open(fmt.Sprint(c.base, "/alerts/", id))
 	c.Click("#alert-form button", "Acknowledge")
 	c.See("#confirm h2", "Take this alert over from colleague?")
