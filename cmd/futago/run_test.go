@@ -140,7 +140,7 @@ func TestRun(t *testing.T) {
 	prints(program.ExitFailed, "no\nbad: exit 3 after 1.2s\nfutago: it failed on 1 of 1 nodes\n", "bad", "--", "x")
 	prints(0, "the end\n[4.9KiB of earlier output were not kept]\n", "cut", "--", "x")
 	prints(5, "one\ttwo\nthree\nfutago: it did not run on idle, because nothing runs on an unmanaged node; leave it out, or run futago node set idle --no-unmanaged\n", "well", "idle", "--", "x")
-	prints(0, "␛]0;owned␇␛[2J\ufffd\ufffd\n\ufffd31m\n", "evil", "--", "x")
+	prints(0, "␛]0;owned␇␛[2J\ufffd\ufffd\n›31m\n", "evil", "--", "x") // 0x9b reads as Windows-1252, and not as a control
 	prints(program.ExitFailed, `
 well: one	two
 well: three
