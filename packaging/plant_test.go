@@ -94,7 +94,7 @@ func TestPlant_Restore(t *testing.T) {
 	}
 
 	token := ""
-	for _, step := range append(manualSteps(t, "backup.md", "Restore one host"), manualSteps(t, "backup.md", "Both hosts are lost")...) {
+	for _, step := range append(manualSteps(t, "backup.md", "Restore a backup"), manualSteps(t, "backup.md", "Both hosts are lost")...) {
 		host, command := step[1], "cd /srv; "+strings.ReplaceAll(step[2], "fgj1.…", token)
 		switch {
 		case strings.Contains(command, "setup restore"):

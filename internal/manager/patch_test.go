@@ -78,7 +78,7 @@ func TestPatch(t *testing.T) {
 	has(limited, 403, "PATCH nodes/n", `{}`)
 	has(limited, 403, "PATCH silences/outside", `{"on":["n"]}`)
 	has(limited, 403, "PATCH silences/inside", `{"on":["outside"]}`)
-	has(limited, 200, "PATCH silences/inside", `{"comment":"c"}`, `"fields":[{"path":"comment"}]`)
+	has(limited, 200, "PATCH silences/inside", `{"comment":"c"}`, `"fields":[{"path":"author"},{"path":"comment"}]`)
 	has(limited, 403, "POST silences/removals", `["inside","outside"]`)
 	has(limited, 200, "POST silences/removals", `["inside","second","absent"]`, `{"effect":"removed"`, `"inside"`, `"second"`)
 	has(leader, 200, "GET silences", "", `"outside"`, `!"inside"`, `!"second"`)

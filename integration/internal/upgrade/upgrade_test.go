@@ -213,6 +213,8 @@ func (s *site) checkNewOptionAtStandby(old release.Release) {
 	remove := func(query string) error {
 		return s.client("b").Do(s.t.Context(), http.MethodPost, "/api/v1/silences/removals"+query, "", []string{"quiet"}, nil)
 	}
-	s.wantFault(remove("?with_calendar=true"), "manager a leads, and its release "+old.Number+" does not accept")
+	refusal := remove("?with_calendar=true")
+	s.wantFault(refusal, "manager a leads, and its release "+old.Number+" (") // the build follows
+	s.wantFault(refusal, "does not accept this request (query.with_calendar")
 	s.must(remove(""))
 }
