@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/text/charset"
 )
 
 // outputPath streams the output of one run.
@@ -20,6 +21,7 @@ func (a *API) outputOperation(api huma.API) {
 	op := huma.Operation{
 		OperationID: "follow-run", Path: outputPath, Tags: []string{"runs"}, Summary: "Follow a run's output as it is written",
 		Description: "Server-sent events, whose data is JSON: a state of the run, or a part of one of its streams, with its offset there, and its bytes as base64. " +
+			"Beside a part that is not UTF-8, charset names its likeliest character set. " +
 			"Output that was too fast to keep is omitted, which the offsets show. The last event has the final state, and comes after all output. " +
 			"A stream that ends without one can be resumed at either manager from the offsets received so far. An idle stream sends a comment every 15 s.",
 		Responses: map[string]*huma.Response{"200": {
@@ -108,9 +110,20 @@ func (a *API) followRun(hc huma.Context, s *sender, name string, from futago.Out
 	}, "run", name)
 }
 
+// runEvent is the data of one event.
+type runEvent struct {
+	futago.RunNews
+	// Charset is the likeliest character set of a part that is not UTF-8.
+	Charset string `json:"charset,omitempty"`
+}
+
 // news sends one event.
 func (s *sender) news(n futago.RunNews) error {
-	data, err := json.Marshal(n)
+	event := runEvent{RunNews: n}
+	if n.Part != nil {
+		event.Charset = charset.Guessed(charset.Uncut(n.Part.Data))
+	}
+	data, err := json.Marshal(event)
 	if err != nil {
 		return err
 	}

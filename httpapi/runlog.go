@@ -112,7 +112,7 @@ func (l *shownLog) contentType() string {
 	}
 	name := charset.Canonical(l.charset)
 	if result := l.run.Result; name == "" && result != nil {
-		name = charset.Guessed(slices.Concat(result.Stdout.Tail, result.Stderr.Tail))
+		name = charset.Guessed(slices.Concat(charset.Kept(result.Stdout, ""), charset.Kept(result.Stderr, "")))
 	}
 	return "text/plain; charset=" + cmp.Or(name, charset.UTF8)
 }

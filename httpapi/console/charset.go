@@ -41,5 +41,5 @@ func (r shownRun) Charset() string { return r.charset }
 
 // Decoded converts the text of a stream for display.
 func (r shownRun) Decoded(raw futago.Output, o output) output {
-	return o.with(charset.Document(raw.Tail, r.charset))
+	return o.with(charset.Document(charset.Kept(raw, r.charset), r.charset))
 }

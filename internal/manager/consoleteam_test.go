@@ -107,13 +107,13 @@ func (c *consoleSite) checkTeamLists() {
 	c.admin.stores("monitors/disk-copy", "used_percent")
 }
 
-// checkOutput compares a run's live output with its stored output.
+// checkOutput compares a run's live output with its stored output. The first line is Shift_JIS.
 func (c *consoleSite) checkOutput() {
 	gate := c.t.TempDir() + "/gate"
-	command := `printf '\033[32mline <b>1\033[0m\n10%%\r50%%\r100%%\n'; until test -e ` + gate + `; do sleep 0.1; done`
+	command := `printf '\224\204\217\343\n\033[32mline <b>1\033[0m\n10%%\r50%%\r100%%\n'; until test -e ` + gate + `; do sleep 0.1; done`
 	c.admin.do(200, "PUT", "jobs/colours", fmt.Sprintf(`{"id":"colours","jobs":[{"id":"one","on":"n1","run":{"command":%q}}]}`, command))
 	c.Open(c.base + "/" + c.admin.start("colours") + "/jobs/one")
-	const shown = `(e => e.textContent === 'line <b>1\n100%%\n' && e.querySelector('.ansi-2').textContent === 'line <b>1')(document.querySelector('%s pre'))`
+	const shown = `(e => e.textContent === '売上\nline <b>1\n100%%\n' && e.querySelector('.ansi-2').textContent === 'line <b>1')(document.querySelector('%s pre'))`
 	c.Until(fmt.Sprintf(shown, "[data-run]"))
 	c.admin.s.must(os.WriteFile(gate, nil, 0o600))
 	c.Until(fmt.Sprintf(shown, "[data-terminal]"))

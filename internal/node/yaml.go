@@ -1,10 +1,12 @@
 package node
 
 import (
+	"fmt"
 	"io"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/yamljson"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 const yamlHead = `# Nodes and scopes of Futago. Secrets are masked, and stay unchanged when imported masked.
@@ -28,7 +30,22 @@ func ReadYAML(in io.Reader) (r futago.Repository, err error) {
 	if err != nil {
 		return r, err
 	}
-	return yamljson.ReadOne[futago.Repository](file)
+	r, err = yamljson.ReadOne[futago.Repository](file)
+	if err != nil || !textfile.IsGuessed(file) {
+		return r, err
+	}
+	for _, n := range r.Nodes {
+		_, err := n.WithSecrets(func(field string, s futago.Secret) (futago.Secret, error) {
+			if err := textfile.CheckSecret(string(s), ""); err != nil {
+				return s, fmt.Errorf("node %s: %s: %w", n.ID, field, err)
+			}
+			return s, nil
+		})
+		if err != nil {
+			return r, err
+		}
+	}
+	return r, nil
 }
 
 // Masked returns a repository whose secrets are not shown. Sealed ones are of no use

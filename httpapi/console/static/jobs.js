@@ -85,9 +85,9 @@
     const append = ui.terminal(figure),
       status = figure.querySelector(".is"),
       place = { stdout: 0, stderr: 0 };
-    const decoder = () => {
+    const decoder = (detected) => {
       try {
-        return new TextDecoder(figure.dataset.charset || "utf-8");
+        return new TextDecoder(figure.dataset.charset || detected);
       } catch {
         return new TextDecoder();
       }
@@ -108,12 +108,14 @@
         setTimeout(connect, 2000);
       };
       source.onmessage = ({ data }) => {
-        const { part, state } = JSON.parse(data);
+        const { part, state, charset } = JSON.parse(data);
         if (state && state !== "ordered" && state !== "granted") {
           source.close();
           say("dim", "ended");
         }
         if (!part) return;
+        if (charset && decoder(charset).encoding !== decoders[part.stream].encoding)
+          decoders[part.stream] = decoder(charset);
         const bytes = Uint8Array.from(atob(part.data ?? ""), (c) => c.charCodeAt(0)),
           missed = part.offset - place[part.stream];
         if (missed > 0) append("sub", `${t("[{} omitted]", ui.quantity("bytes", missed))}\n`);

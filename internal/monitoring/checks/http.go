@@ -193,7 +193,7 @@ func (s httpStep) match(search *compiled.Search, page webpage.Page, address stri
 		}
 	}
 	if s.reject != nil && page.MayHide(string(s.Reject)) {
-		return futago.Errorf(futago.CodeInvalid, "the body of %s declares no character set, so it could not be searched for %q", address, s.Reject)
+		return futago.Errorf(futago.CodeInvalid, "the body of %s is not UTF-8 and declares no other character set, so it could not be searched for %q", address, s.Reject)
 	}
 	if s.reject != nil && page.Partial {
 		return futago.Errorf(futago.CodeInvalid, "the body of %s exceeds 1 MiB, so the rest was not searched for %q", address, s.Reject)

@@ -71,7 +71,7 @@ func TestHTTPVerdicts(t *testing.T) {
 		`/gzip", contains: Welcome`: `^ok`, `/deflate", reject: Welcome`: `^critical .*matches`, `/gzip", method: HEAD`: `^ok`,
 		`/gzip", method: HEAD, reject: x`: `^unknown .*no body`, `/br"`: `^ok`, `/br", reject: Error`: `^unknown .*"br"`,
 		`/sjis", reject: エラー`: `^critical .*matches`, `/sjis", contains: エラー`: `^ok`, `/bare", reject: エラー`: `^critical .*matches`,
-		`/gbk", reject: 系统维护`: `^unknown .*declares no character set`, `/gbk", reject: Error`: `^ok`, `/bare", reject: 障害`: `^ok`,
+		`/gbk", reject: 系统维护`: `^unknown .*declares no other character set`, `/gbk", reject: Error`: `^ok`, `/bare", reject: 障害`: `^ok`,
 		`/default", reject: エラー`:     `^critical .*matches`,
 		`/mislabelled", reject: エラー`: `^critical .*matches`, `/meta", contains: 오류`: `^ok`, `/utf16", expect: ^Err$`: `^ok`,
 	} {

@@ -1,6 +1,9 @@
 package charset
 
 import (
+	"bytes"
+	"cmp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -8,6 +11,8 @@ import (
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"github.com/futago/futago/internal/futago"
 )
 
 // Document returns a file, a web page or a command's output as UTF-8, without a byte order mark.
@@ -24,11 +29,8 @@ func Document(b []byte, declared string) string {
 func encodingOf(b []byte, declared string) encoding.Encoding {
 	name := Canonical(declared)
 	mayPassForUTF8 := name == ISO2022JP || strings.HasPrefix(name, "utf-16")
-	if utf8.Valid(b) && !mayPassForUTF8 {
-		name = UTF8
-	}
-	if name == "" {
-		name = guess(b)
+	if name == "" || utf8.Valid(b) && !mayPassForUTF8 {
+		name = cmp.Or(Guessed(b), UTF8)
 	}
 	e, _ := htmlindex.Get(name) // the name is a label
 	return e
@@ -36,11 +38,48 @@ func encodingOf(b []byte, declared string) encoding.Encoding {
 
 // Guessed returns the character set that [Document] reads undeclared text as, or "" if it needs no guess.
 func Guessed(b []byte) string {
-	marked, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), b)
-	if len(marked) != len(b) || utf8.Valid(marked) {
+	isMarked := slices.ContainsFunc(byteOrderMarks, func(mark string) bool { return bytes.HasPrefix(b, []byte(mark)) })
+	if isMarked || utf8.Valid(b) {
 		return ""
 	}
 	return guess(b)
+}
+
+var byteOrderMarks = []string{"\xef\xbb\xbf", "\xff\xfe", "\xfe\xff"}
+
+// Uncut returns a part of a stream without the fragments of UTF-8 characters at its ends.
+// A part that is not UTF-8 between them stays as it is.
+func Uncut(part []byte) []byte {
+	from, to := 0, len(part)
+	for from < min(to, utf8.UTFMax-1) && !utf8.RuneStart(part[from]) {
+		from++
+	}
+	for i := max(from, to-utf8.UTFMax+1); i < to; i++ {
+		if !utf8.FullRune(part[i:]) {
+			to = i
+		}
+	}
+	if utf8.Valid(part[from:to]) {
+		return part[from:to]
+	}
+	return part
+}
+
+// Kept returns what is kept of a stream. If that is only its end, it begins with a whole character.
+func Kept(o futago.Output, declared string) []byte {
+	if o.Size <= uint64(len(o.Tail)) {
+		return o.Tail
+	}
+	kept := Uncut(o.Tail)
+	if utf8.Valid(kept) {
+		return kept
+	}
+	// The other sets have two bytes for a character, and half of one damages the text up to the next ASCII.
+	damage := func(b []byte) int { return strings.Count(Document(b, declared), "\uFFFD") }
+	if damage(kept[1:]) < damage(kept) {
+		return kept[1:]
+	}
+	return kept
 }
 
 // CanEncode reports whether a character set has all characters of a text.

@@ -7,6 +7,8 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/japanese"
+
+	"github.com/futago/futago/internal/futago"
 )
 
 func TestDocument(t *testing.T) {
@@ -43,6 +45,49 @@ func TestDocumentWithOneName(t *testing.T) {
 			got := Document(saved, "")
 			if err != nil || got != file {
 				t.Errorf("%s in %s: got %q, %v", name, e, got, err)
+			}
+		}
+	}
+}
+
+func TestKeptOutput(t *testing.T) {
+	const line = "売上: 12 rows loaded\n"
+	for cut := 1; cut <= 6; cut++ {
+		got := Document(Kept(futago.Output{Size: uint64(len(line)), Tail: []byte(line[cut:])}, ""), "")
+		if !strings.HasSuffix(line, got) || len(got) < len(line)-cut-2 {
+			t.Errorf("after a cut of %d bytes: got %q", cut, got)
+		}
+	}
+	for _, size := range []uint64{5, 500} {
+		if got := Document(Kept(futago.Output{Size: size, Tail: []byte("\x94\x84\x8f\xe3\n")}, ""), ""); got != "売上\n" {
+			t.Errorf("Shift_JIS of %d bytes: got %q", size, got)
+		}
+	}
+}
+
+func TestKeptEndOfALongLine(t *testing.T) {
+	line := strings.Repeat("売上データの取り込みに失敗しました。", 20) + "x\n"
+	for _, e := range []encoding.Encoding{japanese.EUCJP, japanese.ShiftJIS} {
+		all, err := e.NewEncoder().Bytes([]byte(line))
+		for cut := 1; cut < 40; cut++ {
+			got := []rune(Document(Kept(futago.Output{Size: uint64(len(all)), Tail: all[cut:]}, ""), ""))
+			resynchronised := 0
+			if e == japanese.ShiftJIS { // half of its character can be a valid one
+				resynchronised = 4
+			}
+			if err != nil || !strings.HasSuffix(line, string(got[resynchronised:])) {
+				t.Errorf("%s after a cut of %d bytes: got %.20q, %v", e, cut, string(got), err)
+			}
+		}
+	}
+}
+
+func TestEveryPartOfUTF8NeedsNoGuess(t *testing.T) {
+	text := []byte("é ok 売上 😀 done")
+	for from := range text {
+		for to := from; to <= len(text); to++ {
+			if name := Guessed(Uncut(text[from:to])); name != "" {
+				t.Errorf("%q counts as %s", text[from:to], name)
 			}
 		}
 	}

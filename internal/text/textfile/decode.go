@@ -18,11 +18,12 @@ func Decode(file []byte) (string, error) {
 		return "", futago.Errorf(futago.CodeInvalid, "the file is a workbook or an archive, not text").WithAction("save it as CSV UTF-8")
 	}
 	// Only half-width katakana makes Shift_JIS look like EUC-JP, and then nothing tells which is meant.
-	isAmbiguous := charset.Guessed(file) == charset.ShiftJIS && !strings.Contains(charset.Document(file, charset.EUCJP), "\uFFFD")
+	guessed := charset.Guessed(file)
+	isAmbiguous := guessed == charset.ShiftJIS && !strings.Contains(charset.Document(file, charset.EUCJP), "\uFFFD")
 	if isAmbiguous {
 		return "", futago.Errorf(futago.CodeInvalid, "the text could be Shift_JIS or EUC-JP").WithAction("save the file as UTF-8")
 	}
-	return checked(file, charset.Document(file, ""))
+	return checked(file, charset.Document(file, guessed))
 }
 
 // IsGuessed reports whether [Decode] detects the encoding of a file, which its secrets must not depend on.

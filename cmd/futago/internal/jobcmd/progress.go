@@ -132,7 +132,9 @@ func (c *chronicle) firstFailure(whole *futago.SessionTree) string {
 	text := first.Detail
 	if run, err := c.client.Run(c.Ctx, first.Run); err == nil && run.Result != nil { // a role may not read output
 		declared := runcmd.CharsetOf(c.Env, run.Name)
-		decoded := func(o futago.Output) string { return strings.TrimSpace(charset.Document(o.Tail, declared)) }
+		decoded := func(o futago.Output) string {
+			return strings.TrimSpace(charset.Document(charset.Kept(o, declared), declared))
+		}
 		text = cmp.Or(decoded(run.Result.Stderr), decoded(run.Result.Stdout), text)
 	}
 	text = fmt.Sprintf("; job %s failed on %s: %.300s", first.Job, first.Node, cli.Printable(text[strings.LastIndexByte(text, '\n')+1:]))

@@ -105,9 +105,10 @@ func (r *round) output(ctx context.Context, of *futago.SessionRun, more []string
 	}
 	secrets = slices.Concat(secrets, more, credentialsIn(run.Result.Captured))
 	node, _ := r.replica.Machine.Index().Node(run.Facility)
+	declared := charset.OfNode(node.Variables)
 	for i, stream := range []futago.Output{run.Result.Stdout, run.Result.Stderr} {
-		masked := runoutput.NewMasker(secrets).Next(stream.Tail, true)
-		lines := tail([]byte(charset.Document(masked, charset.OfNode(node.Variables))))
+		masked := runoutput.NewMasker(secrets).Next(charset.Kept(stream, declared), true)
+		lines := tail([]byte(charset.Document(masked, declared)))
 		if lines != "" {
 			// The heading has only names, so it suits a message in any language.
 			text += fmt.Sprintf("%s (%s), %s:\n%s\n", of.Job, run.Facility, []string{futago.Stdout, futago.Stderr}[i], lines)
@@ -120,7 +121,7 @@ func (r *round) output(ctx context.Context, of *futago.SessionRun, more []string
 func tail(output []byte) string {
 	output = bytes.TrimRight(output, " \r\n")
 	output = output[max(0, len(output)-maxOutput):]
-	for len(output) > 0 && !utf8.RuneStart(output[0]) { // this cut, or the agent's, has split a character
+	for len(output) > 0 && !utf8.RuneStart(output[0]) { // this cut has split a character
 		output = output[1:]
 	}
 	lines := strings.Split(string(output), "\n")
