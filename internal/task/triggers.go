@@ -14,6 +14,8 @@ type TriggerSet struct {
 	Calendars *Calendars
 	// List is in the order of the names. An unchanged trigger keeps its pointer.
 	List []*CompiledTrigger
+
+	zones Revision // of zoneSources
 }
 
 // CompiledTrigger is a stored trigger in the site's zone. It is either ready or invalid.
@@ -35,6 +37,7 @@ var TriggerSources = append(From(Triggers), calendarSources...)
 func watchTriggers() *View[*TriggerSet] {
 	calendars, triggers := WatchCalendars(), WatchAll(record.Class[*futago.Trigger](Triggers))
 	return Watch(func(ctx context.Context, r *Replica, old *TriggerSet) (*TriggerSet, error) {
+		zones := zoneSources.Revision(r)
 		stored, errStored := triggers.Get(ctx, r)
 		times, errTimes := calendars.Get(ctx, r)
 		site, err := r.Zone(ctx)
@@ -45,12 +48,12 @@ func watchTriggers() *View[*TriggerSet] {
 		if old != nil {
 			earlier = old.List
 		}
-		set := &TriggerSet{Calendars: times, List: make([]*CompiledTrigger, len(stored))}
+		set := &TriggerSet{Calendars: times, List: make([]*CompiledTrigger, len(stored)), zones: zones}
 		for i, t := range stored {
 			for len(earlier) > 0 && earlier[0].Name < t.Name {
 				earlier = earlier[1:]
 			}
-			if len(earlier) > 0 && earlier[0].stored == t && (t.Schedule == nil || old.Calendars == times) {
+			if len(earlier) > 0 && earlier[0].stored == t && set.sameTimes(old, t.Schedule) {
 				set.List[i] = earlier[0]
 				continue
 			}
@@ -60,4 +63,15 @@ func watchTriggers() *View[*TriggerSet] {
 		}
 		return set, nil
 	}, TriggerSources)
+}
+
+// sameTimes reports whether a schedule, which may be nil, has the times that it had in an earlier set.
+func (s *TriggerSet) sameTimes(old *TriggerSet, schedule *futago.Schedule) bool {
+	switch {
+	case schedule == nil:
+		return true
+	case schedule.Calendar == "":
+		return s.zones == old.zones
+	}
+	return s.Calendars == old.Calendars
 }

@@ -226,7 +226,10 @@ type Calendars struct {
 	Compiled map[string]*calendar.Calendar
 }
 
-var calendarSources = From(Class(resource.ClassCalendar), Class(tzdata.Releases.Class), SiteZone)
+var (
+	zoneSources     = From(Class(tzdata.Releases.Class), SiteZone)
+	calendarSources = From(Class(resource.ClassCalendar), zoneSources)
+)
 
 // WatchCalendars views the calendars under the current time zone rules.
 func WatchCalendars() *View[*Calendars] {

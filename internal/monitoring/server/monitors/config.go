@@ -30,8 +30,9 @@ const startPace = time.Millisecond
 // config is the monitoring configuration at one moment. It is immutable.
 type config struct {
 	revision task.Revision
-	// basis is the revision of what can affect any instance, such as credentials.
+	// basis is the revision of the calendars, credentials and device data, and upgraded that of the upgrades.
 	basis     task.Revision
+	upgraded  task.Revision
 	records   record.Reader
 	log       record.Log
 	nodes     *node.Index
@@ -170,7 +171,7 @@ func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
 	downOf := watchDownMonitors()
 	dependencies := task.WatchAll(alert.Dependencies.Records())
 	all := task.From(monitors, calendars, devices, credentials, downOf, dependencies, upgraded, task.Nodes)
-	basis := task.From(calendars, devices, credentials, upgraded)
+	basis := task.From(calendars, devices, credentials)
 	return views{monitors, calendars, devices, credentials, downOf, dependencies, upgraded, all, basis, keys}
 }
 
@@ -201,6 +202,7 @@ func (v views) monitorsAndNodes(ctx context.Context, replica *task.Replica) (lis
 // load returns the stored configuration, and how it differs from old.
 func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*config, change, error) {
 	c := &config{revision: v.all.Revision(replica), basis: v.basis.Revision(replica), records: replica.Records()}
+	c.upgraded = task.From(v.upgrades).Revision(replica)
 	list, nodes, err := v.monitorsAndNodes(ctx, replica)
 	calendars, errCalendars := v.calendars.Get(ctx, replica)
 	credentials, errCredentials := v.credentials.Get(ctx, replica)

@@ -158,3 +158,18 @@ func TestOwnValueExpandsOnlyItsNode(t *testing.T) {
 		t.Error("the use of w1 was loaded again")
 	}
 }
+
+func TestEditOfACredentialExpandsOnlyItsKindOfCheck(t *testing.T) {
+	s, v := replicatest.NewSolo(t, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)), newViews(replicatest.Keys{}, watchNames())
+	s.AddNodes("n1", "n2")
+	s.Set(monitoring.Monitors, `{"name":"a","on":"n1","cpu":{}}`)
+	s.Set(monitoring.Monitors, `{"name":"b","on":"n2","snmp":{"table":"interfaces"}}`)
+	first, _, err := v.load(t.Context(), s.Replica(), &config{nodes: node.New(nil, nil)})
+	s.Must(err)
+	s.Set(monitoring.Credentials, `{"name":"k","snmp":{"community":"private"}}`)
+	_, ch, err := v.load(t.Context(), s.Replica(), first)
+	s.Must(err)
+	if got := fmt.Sprint(ch.nodes); got != "[n2]" {
+		t.Error(got)
+	}
+}

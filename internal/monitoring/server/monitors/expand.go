@@ -37,7 +37,7 @@ func (c *config) setMonitors(list []*definition, old *config) {
 // follow works out the instances and plans of the nodes that a change can affect, and takes the rest from old.
 func (c *config) follow(old *config, limit int) change {
 	var ch change
-	isPartial := c.basis == old.basis && old.omitted == 0 && old.byNode != nil
+	isPartial := c.upgraded == old.upgraded && old.omitted == 0 && old.byNode != nil
 	if isPartial {
 		ch = c.expand(c.affectedNodes(old), old, limit)
 		// The limit decides among all pairs, and a new relay's members need the check of their agents.
@@ -59,11 +59,14 @@ func union(lists ...[]futago.FacilityID) []futago.FacilityID {
 }
 
 // affectedNodes returns those that have changed or have a changed monitor or use, the members of relays,
-// and those with an instance that could not be prepared.
+// and those with an instance that could not be prepared or whose basis has changed.
 func (c *config) affectedNodes(old *config) []futago.FacilityID {
 	lists := [][]futago.FacilityID{c.nodes.ChangesSince(old.nodes).Affected, old.unprepared}
 	for via := range old.viaCounts {
 		lists = append(lists, c.nodes.Nodes(via))
+	}
+	if c.basis != old.basis {
+		lists = append(lists, old.nodesOnBasis())
 	}
 	if !slices.Equal(c.definitions, old.definitions) {
 		places := map[futago.FacilityID]bool{}
@@ -83,6 +86,17 @@ func (c *config) affectedNodes(old *config) []futago.FacilityID {
 		}
 	}
 	return union(lists...)
+}
+
+// nodesOnBasis returns the nodes with an instance that is made from calendars, credentials or device data.
+func (c *config) nodesOnBasis() (nodes []futago.FacilityID) {
+	for _, in := range c.instances {
+		isScheduledOnAgent := in.assignment != nil && in.assignment.Calendar != ""
+		if isScheduledOnAgent || in.policy.UsesCredential() { // every check with device data has a credential too
+			nodes = append(nodes, in.node)
+		}
+	}
+	return nodes
 }
 
 // expand gives c the instances of old, with those of some nodes worked out again.
