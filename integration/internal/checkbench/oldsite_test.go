@@ -12,7 +12,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -307,7 +306,12 @@ func (s *oldSite) print(costs, before, smaller map[string]cost) {
 func (s *oldSite) compare(path, old, current string) {
 	var want, got map[string]any
 	must(s.B, errors.Join(json.Unmarshal([]byte(old), &want), json.Unmarshal([]byte(current), &got)))
-	if !reflect.DeepEqual(want, got) {
-		s.Errorf("%s differs from the baseline: %.2000s", path, gocmp.Diff(want, got))
+	isNewField := func(p gocmp.Path) bool {
+		_, isField := p.Last().(gocmp.MapIndex)
+		before, _ := p.Last().Values()
+		return isField && !before.IsValid()
+	}
+	if diff := gocmp.Diff(want, got, gocmp.FilterPath(isNewField, gocmp.Ignore())); diff != "" {
+		s.Errorf("%s differs from the baseline: %.2000s", path, diff)
 	}
 }
