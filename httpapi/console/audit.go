@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
-	"strings"
 
 	audit "github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/futago"
@@ -35,7 +34,8 @@ const listedChanges = 10
 func (b auditBody) Listed(e audit.Entry) (listed []listedChange) {
 	showsAll := b.Single || len(e.Changes) <= listedChanges
 	for i, c := range e.Changes {
-		if showsAll || b.Query.Object != "" && strings.Contains(c.Object, b.Query.Object) && len(listed) < listedChanges {
+		isSought := b.Query.Object != "" && len(listed) < listedChanges && c.Matches(b.Query.Object)
+		if showsAll || isSought {
 			listed = append(listed, listedChange{c, i})
 		}
 	}

@@ -93,11 +93,11 @@ func (q Query) selects(e *Entry) bool {
 		return false
 	}
 	return cmp.Or(q.Who, e.Who) == e.Who && cmp.Or(q.Outcome, e.Outcome) == e.Outcome && (strings.Contains(e.Request, q.Object) ||
-		slices.ContainsFunc(e.Changes, func(c Change) bool { return c.matches(q.Object) }))
+		slices.ContainsFunc(e.Changes, func(c Change) bool { return c.Matches(q.Object) }))
 }
 
-// matches reports whether a text is part of the path of the changed object, or of a node whose own values it changes.
-func (c Change) matches(part string) bool {
+// Matches reports whether a text is part of the path of the changed object, or of a node whose own values it changes.
+func (c Change) Matches(part string) bool {
 	if strings.Contains(c.Object, part) {
 		return true
 	}

@@ -124,7 +124,7 @@ func (c *consoleSite) countEndedSilences() {
 func TestConsoleKeyReportsItsEffect(t *testing.T) {
 	c := newSmallSite(t)
 	row := fmt.Sprint("#alert-row-", c.admin.awaitAlerts("name=port", 3, (*alert.Alert).Open)[0].ID)
-	for _, result := range []string{"Acknowledged: 1", "Nothing changed."} {
+	for _, result := range []string{" · port)", "Nothing changed."} {
 		c.Open(c.base + "/alerts?show=all")
 		c.Until(fmt.Sprintf(`((row) => {
 			delete row.dataset.owner;

@@ -19,10 +19,10 @@
     })[verb] ?? t("Alerts updated: {}", count);
 
   // showUpdated reports how many alerts the manager has changed, which the address of its reply says.
-  function showUpdated({ hash }, verb) {
+  function showUpdated({ hash }, verb, subject) {
     const count = hash.replace("#updated-", "");
     if (count === "0") ui.toast(t("Nothing changed."), "poor");
-    else ui.toast(outcomeOf(verb, count));
+    else ui.toast(outcomeOf(verb, count) + (subject ? ` (${subject})` : ""));
   }
   if (/^#updated-\d+$/.test(location.hash)) {
     showUpdated(location, sessionStorage.getItem("verb"));
@@ -55,7 +55,8 @@
       alert: row.id.replace("alert-row-", ""),
       for: $("#alert-form").elements.for.value,
     });
-    showUpdated(await ui.sendForm("/alerts", fields), "acknowledge");
+    const subject = [...row.querySelectorAll(".node a:first-child, .subject a")].map((a) => a.textContent).join(" · ");
+    showUpdated(await ui.sendForm("/alerts", fields), "acknowledge", subject);
     ui.refresh();
   }
   document.addEventListener("keydown", (e) => {
