@@ -28,6 +28,9 @@ func readInput() ([]byte, error) {
 // splitByShell matches a word with white space, or with an operator inside it, such as a|b. It spares 2>&1 and >file.
 var splitByShell = lazy.MustCompile(`\s|^([^<>|;&\d]|[^<>|;&]{2,})[<>|;&]+[^<>|;&]`)
 
+// shellOperator matches a word that was typed for the node's shell, such as && or 2>&1.
+var shellOperator = lazy.MustCompile(`^(\d?[<>|;&]+\d?|\d?[<>]+[\w/.-]+)$`)
+
 // checkInput refuses what would not reach the command as it was typed.
 func (c *RunCmd) checkInput() error {
 	spaced := slices.IndexFunc(c.Command, splitByShell.MatchString)
@@ -36,7 +39,10 @@ func (c *RunCmd) checkInput() error {
 	case spaced >= 0 && len(c.Command) > 1:
 		words := make([]string, len(c.Command))
 		for i, word := range c.Command {
-			words[i] = unixscript.Word(word)
+			words[i] = word
+			if !shellOperator.MatchString(word) {
+				words[i] = unixscript.Word(word)
+			}
 		}
 		return futago.Errorf(futago.CodeInvalid, "the node's shell would split %q into words", c.Command[spaced]).
 			WithAction("quote the whole command: -- %s", quoteLine(strings.Join(words, " ")))
