@@ -45,11 +45,8 @@ func TestUser_LoginShell(t *testing.T) {
 }
 
 func TestOwnUserIsWhatGetentFinds(t *testing.T) {
-	want, err := look("getent", "passwd", strconv.Itoa(os.Geteuid()))
-	if err != nil {
-		t.Skip("this user has no entry")
-	}
-	if got, err := passwdLine(""); got != want || err != nil {
+	want, wantErr := look("getent", "passwd", strconv.Itoa(os.Geteuid()))
+	if got, err := passwdLine(""); got != want || (err == nil) != (wantErr == nil) {
 		t.Errorf("got %q, %v, want %q", got, err, want)
 	}
 }
