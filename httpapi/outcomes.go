@@ -48,6 +48,7 @@ var awaitable = map[string]waitKind{
 	"GET " + runsPath + "/{name}":                   staysPut,
 	"GET " + operation.SessionsPath:                 staysPut,
 	"GET " + operation.LaterPath + "{trigger}":      staysPut,
+	"GET " + operation.RetriesPath + "{series}":     staysPut,
 	"GET " + operation.RunsPath + "{name}":          staysPut,
 	"GET " + operation.GroupsPath + "{name}":        staysPut,
 	"GET " + operation.SwitchesPath + "{term}":      staysPut,
@@ -118,6 +119,11 @@ type (
 		Trigger string       `path:"trigger" maxLength:"200" doc:"The temporary trigger of the start."`
 		Unit    futago.JobID `query:"unit" required:"true"`
 	}
+	retriesOutcomeInput struct {
+		Consistent
+		Series string       `path:"series" maxLength:"64" doc:"From the reply to the retry."`
+		Unit   futago.JobID `query:"unit" required:"true"`
+	}
 	runsOutcomeInput struct {
 		Consistent
 		Name string `path:"name" maxLength:"200" doc:"A batch, or one run."`
@@ -154,6 +160,10 @@ func (a *API) outcomeOperations(api huma.API) {
 	outcomeRoute(r, huma.Operation{
 		OperationID: "get-later-start-outcome", Path: operation.LaterPath + "{trigger}", Tags: []string{"jobs"}, Summary: "Get the outcome of a job's start at a later time",
 	}, rest.Reads("jobs"), laterOutcome)
+	outcomeRoute(r, huma.Operation{
+		OperationID: "get-retries-outcome", Path: operation.RetriesPath + "{series}", Tags: []string{"jobs"}, Summary: "Get the outcome of the retry of several pieces of work",
+		Description: "It can be read for seven days, or until the unit's next such retry.",
+	}, rest.Reads("jobs"), retriesOutcome)
 	outcomeRoute(r, huma.Operation{
 		OperationID: "get-runs-outcome", Path: operation.RunsPath + "{name}", Tags: []string{"runs"}, Summary: "Get the outcome of a command on nodes",
 	}, rest.Reads("runs"), func(ctx context.Context, s service.Services, in *runsOutcomeInput) (futago.Progress, error) {
@@ -207,6 +217,25 @@ func laterOutcome(ctx context.Context, s service.Services, in *laterOutcomeInput
 	}
 	p, err := sessionsOutcome(ctx, s.Jobs, []string{start.Session})
 	return operation.Judged(operation.Sessions(start.Session), p), err
+}
+
+// retriesOutcome judges a series. It needs a person while its current session does.
+func retriesOutcome(ctx context.Context, s service.Services, in *retriesOutcomeInput) (futago.Progress, error) {
+	series, err := s.Jobs.RetrySeries(ctx, in.Unit)
+	if err != nil {
+		return futago.Progress{}, err
+	}
+	if series.ID != in.Series {
+		return futago.Progress{}, futago.Errorf(futago.CodeNotFound, "unit %s has no such retries", in.Unit)
+	}
+	p := operation.OfSeries(series)
+	if series.IsActive() && series.Session != "" {
+		current, _ := sessionsOutcome(ctx, s.Jobs, []string{series.Session}) // it may be about to start
+		if current.Outcome == futago.OutcomeNeedsPerson {
+			p = current
+		}
+	}
+	return operation.Judged(operation.Retries(in.Unit, in.Series), p), nil
 }
 
 // maxNestedChecks is how many nested sessions one reply searches for a job that needs a person.

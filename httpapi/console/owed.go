@@ -154,9 +154,11 @@ type owedUnit struct {
 	Owed       []work.UnfinishedWork
 	Waivable   []string
 	HasUnknown bool
+	// Series is its retry of all work, while that is active or the work at which it has stopped is unfinished.
+	Series *work.Series
 }
 
-func owedUnits(list []work.UnfinishedWork) (units []owedUnit) {
+func (c *console) owedUnits(ctx context.Context, list []work.UnfinishedWork) (units []owedUnit, _ error) {
 	byUnit := map[futago.JobID][]work.UnfinishedWork{}
 	for _, w := range list {
 		byUnit[w.Unit] = append(byUnit[w.Unit], w)
@@ -171,11 +173,21 @@ func owedUnits(list []work.UnfinishedWork) (units []owedUnit) {
 				u.Waivable = append(u.Waivable, w.ID)
 			}
 		}
-		if len(u.Waivable) > 1 && len(units) < shownWork {
+		series, err := c.o.Services.Jobs.RetrySeries(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		if series.IsActive() || series.Stopped != nil && slices.Contains(u.Waivable, series.Left[0]) {
+			u.Series = &series
+		}
+		if len(u.Waivable) > 1 || u.Series != nil {
 			units = append(units, u)
 		}
+		if len(units) == shownWork {
+			break
+		}
 	}
-	return units
+	return units, nil
 }
 
 func (c *console) owedPage(w http.ResponseWriter, r *http.Request, who Caller) (err error) {
@@ -185,7 +197,10 @@ func (c *console) owedPage(w http.ResponseWriter, r *http.Request, who Caller) (
 	if err != nil {
 		return err
 	}
-	b := owedBody{Units: owedUnits(list), More: len(list) > shownWork}
+	b := owedBody{More: len(list) > shownWork}
+	if b.Units, err = c.owedUnits(r.Context(), list); err != nil {
+		return err
+	}
 	if b.List, err = c.owedRows(r.Context(), list[:min(len(list), shownWork)]); err != nil {
 		return err
 	}

@@ -15067,7 +15067,7 @@ components:
           description: Run every job of the current unit, also those that are done or unknown.
           type: boolean
         also:
-          description: "For waive: further pieces of work. All are waived, or none. The reply describes the first."
+          description: Further pieces of work. waive gives up all or none. retry takes those of one unit in order, and stops at the first failure. The reply describes the first.
           items:
             type: string
           maxItems: 999
@@ -15201,6 +15201,9 @@ components:
           type:
             - array
             - "null"
+        series:
+          description: "For a retry with also, in place of session: the ID of that request."
+          type: string
         session:
           type: string
         undone:
@@ -32025,6 +32028,90 @@ paths:
       tags:
         - cluster
       x-futago-role: viewer
+  /api/v1/outcomes/retries/{series}:
+    get:
+      description: The reply to the operation names this path in outcome_url. Requires the role viewer.
+      operationId: get-retries-outcome
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: From the reply to the retry.
+          in: path
+          name: series
+          required: true
+          schema:
+            description: From the reply to the retry.
+            maxLength: 64
+            type: string
+        - description: ID of a job or a job unit.
+          explode: false
+          in: query
+          name: unit
+          required: true
+          schema:
+            description: ID of a job or a job unit.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+        - description: Reply when the operation has an outcome, or after this time of up to 10m. The reply then has the outcome in its body.
+          in: query
+          name: wait
+          schema:
+            examples:
+              - 60s
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Progress"
+          description: OK
+          headers:
+            Futago-Outcome:
+              schema:
+                description: The field outcome, also without wait.
+                type: string
+            Futago-Outcome-Url:
+              schema:
+                description: The field outcome_url, also without wait.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get the outcome of the retry of several pieces of work
+      tags:
+        - jobs
+      x-futago-permission: jobs:read
+      x-futago-role: viewer
   /api/v1/outcomes/runs/{name}:
     get:
       description: The reply to the operation names this path in outcome_url. Requires the role viewer.
@@ -37395,7 +37482,7 @@ paths:
       x-futago-role: viewer
   /api/v1/runs/{name}/output:
     get:
-      description: "Server-sent events, whose data is JSON: a state of the run, or a part of one of its streams, with its offset there, and its bytes as base64. Output that was too fast to keep is omitted, which the offsets show. The last event has the final state, and comes after all output. A stream that ends without one can be resumed at either manager from the offsets received so far. An idle stream sends a comment every 15 s. Requires the role viewer."
+      description: "Server-sent events, whose data is JSON: a state of the run, or a part of one of its streams, with its offset there, and its bytes as base64. Beside a part that is not UTF-8, charset names its likeliest character set. Output that was too fast to keep is omitted, which the offsets show. The last event has the final state, and comes after all output. A stream that ends without one can be resumed at either manager from the offsets received so far. An idle stream sends a comment every 15 s. Requires the role viewer."
       operationId: follow-run
       parameters:
         - in: path

@@ -226,8 +226,13 @@ func TestConsoleWorkOfAUnit(t *testing.T) {
 	c.Until(`fetch("/api/v1/work").then(r => r.json()).then(list => list.filter(w => w.state === "failed").length === 4)`)
 	c.admin.s.must(os.Mkdir(dir+"/out", 0o700))
 	c.inspectAll("work", "/work")
-	c.Click("[data-unit=load] button", "Retry all")
-	c.Click("#confirm button", "Yes")
+	c.sendsOnly("POST work/", func() {
+		c.Click("[data-unit=load] button", "Retry all")
+		c.See("#confirm h2", "Run all unfinished work of load (2)?")
+		c.Eval(`sessionStorage.setItem("changes", "")`) // the dry run
+		c.Click("#confirm button", "Yes")
+		c.See("#toasts", "Retrying: 2")
+	})
 	c.seeExactly(".unit-work b", "send")
 	first := replyOf[[]work.UnfinishedWork](c.admin, "work?unit=send")[0].ID
 	c.admin.do(404, "POST", "work/"+first+"/operate", `{"verb":"waive","also":["absent"]}`)

@@ -92,8 +92,13 @@ type Env struct {
 
 // Propose commits p in this manager's name. Repeating an ID has no further effect.
 func (e Env) Propose(ctx context.Context, r *Replica, id command.ID, p command.Proposal) error {
+	return e.ProposeAs(ctx, r, string(e.Member), id, p)
+}
+
+// ProposeAs is [Env.Propose] for a change that a user has left to the leader.
+func (e Env) ProposeAs(ctx context.Context, r *Replica, user string, id command.ID, p command.Proposal) error {
 	h := p.Header()
-	h.ID, h.At, h.By = id, e.Now().UTC(), string(e.Member)
+	h.ID, h.At, h.By = id, e.Now().UTC(), user
 	ctx, cancel := context.WithTimeout(ctx, e.ProposeTimeout)
 	defer cancel()
 	_, err := r.Raft.Propose(ctx, p)

@@ -130,6 +130,13 @@ func (v limited) LaterStart(ctx context.Context, unit futago.JobID, trigger stri
 	return v.next.LaterStart(ctx, unit, trigger)
 }
 
+func (v limited) RetrySeries(ctx context.Context, unit futago.JobID) (work.Series, error) {
+	if !v.Reads("jobs") || !v.Role.HasUnit(unit) {
+		return work.Series{}, v.Role.Deny("access job unit %q", unit)
+	}
+	return v.next.RetrySeries(ctx, unit)
+}
+
 func (v limited) LastExpired(ctx context.Context, unit futago.JobID) (futago.SessionHead, error) {
 	if !v.Reads("jobs") || !v.Role.HasUnit(unit) {
 		return futago.SessionHead{}, nil

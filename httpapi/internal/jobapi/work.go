@@ -36,6 +36,8 @@ func workRoutes(r routes) {
 		out, err := jobs.OperateWork(ctx, r.Actor(ctx), in.ID, in.Body)
 		switch {
 		case err != nil || in.Body.DryRun:
+		case out.Series != "":
+			r.Report(ctx, operation.Retries(out.Unit, out.Series))
 		case in.Body.Verb == work.VerbWaive || out.Session == "":
 			r.Report(ctx, operation.Succeeded())
 		default:

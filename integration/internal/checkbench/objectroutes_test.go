@@ -93,7 +93,7 @@ var unmeasuredRoutes = map[string]string{
 	"it needs two managers, agents or other hosts": `agents agent-tokens fence-devices group-hosts groups guests pairs scans outcomes/groups
 		channels/.*/test runs/.*/(log|output)`,
 	"it is about signing in, whose cost is a password's hash or a key": `users tokens oidc-sessions monitors/.*/url`,
-	"it acts once on work in progress":                                 `(sessions|triggers|work)/.*/operate runs/.*/stop outcomes/later-starts`,
+	"it acts once on work in progress":                                 `(sessions|triggers|work)/.*/operate runs/.*/stop outcomes/(later-starts|retries)`,
 }
 
 func TestEveryRouteOfOneObjectHasARow(t *testing.T) {

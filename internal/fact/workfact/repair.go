@@ -19,12 +19,20 @@ var (
 	FormerUnit = declare("former-unit", "unit", "unit {unit} has changed since, and this session uses it as it was", "ユニット {unit} は変更されていますが、このセッションは以前の定義を使用します")
 )
 
+// Why the retry of several pieces has ended early.
+var (
+	SeriesStopped = declare("series-stopped", "work more cause", "the retries stopped at work {work}, with {more} more left[: {cause}]", "再試行は作業 {work} で停止しました（残り {more} 件）[: {cause}]")
+	RetryFailed   = declare("retry-failed", "session", "session {session} did not succeed", "セッション {session} は成功しませんでした")
+)
+
 // The refusals of a repair.
 var (
 	NoneOpen = advise("none-open", "unit session", "unit {unit} has no unfinished work[; its session {session} is still open]", "see futago job owed",
 		"ユニット {unit} に未完了の作業はありません[。セッション {session} はまだ終了していません]", "futago job owed を参照してください")
 	Choose = advise("choose", "unit count list", "unit {unit} has {count} unfinished pieces of work: {list}", "name one, or add --all to take them in order",
 		"ユニット {unit} には未完了の作業が {count} 件あります: {list}", "いずれかを指定するか、--all を付けて順に処理してください")
+	SeriesActive = advise("series-active", "unit user", "the work of {unit} is already being retried for {user}", "wait for that, or stop its current session",
+		"{unit} の作業は {user} の指示ですでに再試行中です", "終了を待つか、実行中のセッションを停止してください")
 	WhichJob = advise("which-job", "work jobs", "work {work} does not have exactly one failed job[: {jobs}]", "name the jobs that count as done",
 		"作業 {work} の失敗したジョブが 1 つに定まりません[: {jobs}]", "完了扱いにするジョブを指定してください")
 	NoSuchJob = advise("no-such-job", "work job", "work {work} has no job {job}", "see futago job owed",

@@ -93,7 +93,7 @@ type WorkOperation struct { //nolint:revive // the name of its schema
 	DryRun  bool           `json:"dry_run,omitempty" doc:"Only say what would happen."`
 	Comment string         `json:"comment,omitempty" maxLength:"1000"`
 
-	Also []string `json:"also,omitempty" maxItems:"999" doc:"For waive: further pieces of work. All are waived, or none. The reply describes the first."`
+	Also []string `json:"also,omitempty" maxItems:"999" doc:"Further pieces of work. waive gives up all or none. retry takes those of one unit in order, and stops at the first failure. The reply describes the first."`
 
 	Variables map[string]string `json:"variables,omitempty" maxProperties:"100" doc:"Corrected inputs, and values for the variables that an accepted or kept job should have found in its output."`
 }
@@ -104,6 +104,7 @@ type WorkOutcome struct { //nolint:revive // the name of its schema
 	Unit futago.JobID `json:"unit"`
 	// Session is the one that continues. A dry run leaves it out if that is a new one.
 	Session string `json:"session,omitempty"`
+	Series  string `json:"series,omitempty" doc:"For a retry with also, in place of session: the ID of that request."`
 	Plan
 	Repeated []futago.JobID `json:"repeated,omitempty" doc:"Those of the jobs to run that are already done."`
 	Note     string         `json:"note,omitempty"`

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/internal/fact/operationfact"
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
 )
 
 // OfSession judges a job session. If it is running, nested lists its open nested sessions, which may need a person.
@@ -52,6 +53,17 @@ func OfLater(trigger string, start batch.LaterStart) futago.Progress {
 		return fact.Outcome(futago.OutcomeRunning, nil)
 	}
 	return fact.Outcome(futago.OutcomeFailed, operationfact.StartLeftOut.New(trigger, sentence(start.Problem)))
+}
+
+// OfSeries judges the retry of several pieces of work, without what its current session may need.
+func OfSeries(s work.Series) futago.Progress {
+	switch {
+	case s.IsActive():
+		return fact.Outcome(futago.OutcomeRunning, nil)
+	case s.Stopped != nil:
+		return fact.Outcome(futago.OutcomeFailed, s.Stopped)
+	}
+	return Succeeded()
 }
 
 func ofEndedSession(whole *futago.SessionTree) futago.Progress {

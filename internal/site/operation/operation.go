@@ -16,6 +16,7 @@ const (
 	Path            = "/api/v1/outcomes/"
 	SessionsPath    = Path + "sessions"
 	LaterPath       = Path + "later-starts/"
+	RetriesPath     = Path + "retries/"
 	RunsPath        = Path + "runs/"
 	GroupsPath      = Path + "groups/"
 	SwitchesPath    = Path + "switches/"
@@ -55,6 +56,11 @@ func Stop(session string, job futago.JobID) futago.Progress {
 // Later is a unit's start at a later time, for which a temporary trigger waits.
 func Later(unit futago.JobID, trigger string) futago.Progress {
 	return running(LaterPath + url.PathEscape(trigger) + "?" + url.Values{"unit": {string(unit)}}.Encode())
+}
+
+// Retries is the retry of several pieces of a unit's work.
+func Retries(unit futago.JobID, series string) futago.Progress {
+	return running(RetriesPath + url.PathEscape(series) + "?" + url.Values{"unit": {string(unit)}}.Encode())
 }
 
 // SessionOf returns the first session whose outcome an operation has, or "".

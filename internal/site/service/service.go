@@ -257,6 +257,8 @@ type Jobs interface {
 	PlanTriggers(ctx context.Context, from, until time.Time, limit batch.PlanLimit) (futago.TriggerPlan, error)
 
 	StartDays(ctx context.Context, a Actor, req batch.BusinessDays) (batch.StartedDays, error)
+	// RetrySeries returns a unit's latest retry of several pieces of work, or the zero value.
+	RetrySeries(ctx context.Context, unit futago.JobID) (work.Series, error)
 	// LaterStart finds the start that StartDays has planned as a temporary trigger, also after that trigger's removal.
 	LaterStart(ctx context.Context, unit futago.JobID, trigger string) (batch.LaterStart, error)
 	ChangePlannedRun(ctx context.Context, a Actor, trigger string, op batch.PlanOperation) (futago.PlannedStart, error)

@@ -116,7 +116,7 @@ func (s Service) OperateWork(ctx context.Context, a service.Actor, id string, op
 	case err != nil:
 		return out, err
 	case op.Verb != work.VerbWaive && len(op.Also) > 0:
-		return out, futago.Errorf(futago.CodeInvalid, "also: applies only to waive")
+		return s.startSeries(ctx, a, r, id, op)
 	case op.Verb == work.VerbWaive && op.DryRun:
 		return s.waive(ctx, r, id, &op, &record.Batch{})
 	case op.Verb == work.VerbWaive:

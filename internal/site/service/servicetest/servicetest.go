@@ -155,6 +155,11 @@ func (Empty) LaterStart(context.Context, futago.JobID, string) (batch.LaterStart
 	return batch.LaterStart{}, nil
 }
 
+// RetrySeries implements [service.Jobs].
+func (Empty) RetrySeries(context.Context, futago.JobID) (work.Series, error) {
+	return work.Series{}, nil
+}
+
 func (Empty) LastExpired(context.Context, futago.JobID) (futago.SessionHead, error) {
 	return futago.SessionHead{}, nil
 }
