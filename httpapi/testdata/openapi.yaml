@@ -15067,7 +15067,7 @@ components:
           description: Run every job of the current unit, also those that are done or unknown.
           type: boolean
         also:
-          description: Further pieces of work. waive gives up all or none. retry takes those of one unit in order, and stops at the first failure. The reply describes the first.
+          description: Further pieces of work. waive gives up all or none. retry takes those of one unit in the order given, and stops at the first failure. The reply describes the first.
           items:
             type: string
           maxItems: 999

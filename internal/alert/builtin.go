@@ -56,6 +56,7 @@ var BuiltIn = []string{
 	"job-late",
 	"job-not-started",
 	"job-result",
+	"job-retries-stopped",
 	"job-started",
 	"job-unknown",
 	"job-waiting",

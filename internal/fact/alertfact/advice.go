@@ -112,6 +112,7 @@ func init() {
 	advise("for-group-stop", "Read the resource's log on that host, and check its data.", "そのホストでリソースのログを確認し、データを点検してください。")
 	advise("for-guest-paused", "Check the free space of the guest's storage, and then resume it.", "ゲストのストレージの空き容量を確認してから、ゲストを再開してください。")
 	advise("for-job-delayed", "See what the session waits for with futago session show.", "futago session show でセッションが何を待っているか確認してください。")
+	advise("for-job-retries-stopped", "Repair or waive that work, and then retry the rest.", "その作業を修復または放棄してから、残りを再試行してください。")
 	advise("for-job-file-open", "Check whether the program that writes the file is stuck.", "ファイルを書き込むプログラムが止まっていないか確認してください。")
 	advise("for-oidc-failing", "Check that the identity provider runs, and that the managers can reach it.", "ID プロバイダーが動作していて、マネージャーから到達できるか確認してください。")
 	advise("for-real-server-down", "Check the service on that server, and read its log.", "そのサーバーのサービスの状態とログを確認してください。")

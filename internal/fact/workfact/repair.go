@@ -22,6 +22,7 @@ var (
 // Why the retry of several pieces has ended early.
 var (
 	SeriesStopped = declare("series-stopped", "work more cause", "the retries stopped at work {work}, with {more} more left[: {cause}]", "再試行は作業 {work} で停止しました（残り {more} 件）[: {cause}]")
+	SeriesInDoubt = declare("series-in-doubt", "", "they may have gone on in a history that is lost", "失われた履歴の中で続行されていた可能性があります")
 	RetryFailed   = declare("retry-failed", "session", "session {session} did not succeed", "セッション {session} は成功しませんでした")
 )
 

@@ -93,7 +93,7 @@ type WorkOperation struct { //nolint:revive // the name of its schema
 	DryRun  bool           `json:"dry_run,omitempty" doc:"Only say what would happen."`
 	Comment string         `json:"comment,omitempty" maxLength:"1000"`
 
-	Also []string `json:"also,omitempty" maxItems:"999" doc:"Further pieces of work. waive gives up all or none. retry takes those of one unit in order, and stops at the first failure. The reply describes the first."`
+	Also []string `json:"also,omitempty" maxItems:"999" doc:"Further pieces of work. waive gives up all or none. retry takes those of one unit in the order given, and stops at the first failure. The reply describes the first."`
 
 	Variables map[string]string `json:"variables,omitempty" maxProperties:"100" doc:"Corrected inputs, and values for the variables that an accepted or kept job should have found in its output."`
 }

@@ -23,7 +23,8 @@ type Series struct {
 	// Session retries the first of Left. It is recorded before its start.
 	Session string `json:"session,omitempty"`
 
-	EndedAt time.Time `json:"ended_at,omitzero"`
+	StartedAt time.Time `json:"started_at"`
+	EndedAt   time.Time `json:"ended_at,omitzero"`
 	// Stopped is why it has ended with work left.
 	Stopped *futago.Fact `json:"stopped,omitzero"`
 }

@@ -246,7 +246,7 @@ func (t *Term) tasks() []func(context.Context) {
 		forwarding.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Gate: &t.forwarding, Dial: h.Dial}.Run,
 		t.Remote.Run,
 		timeouts.Runner{Env: env}.Run,
-		scheduler.SeriesRunner{Scheduler: h.Scheduler, Survives: t.Survivors.Survives}.Run,
+		scheduler.SeriesRunner{Scheduler: h.Scheduler, Alerts: t.Alerts, Survives: t.Survivors.Survives}.Run,
 		t.Alerts.Run,
 		rules.Runner{Env: env, Sink: t.Alerts, Ended: t.Alerts.TakeEndedRules, Polls: t.Monitors, Ignored: t.ignored}.Run,
 		rules.IgnoredSenders{Env: env, Sink: t.Alerts, Ignored: t.ignored}.Run,

@@ -44,6 +44,7 @@ var Classes = []Declaration{
 	{Guarded, "The restored period makes the work unknown, so it continues only when an operator says so.", []string{
 		"active work", "missed work", "waiting arrival", "job day", "unfinished day", "last job session", "job days known", "job days begun",
 	}},
+	{Guarded, "The restored period stops it.", []string{"work series"}},
 	{Guarded, "The agent's own record has the files of the gap. Each becomes unknown work, and is consumed for the node's other hosts too.", []string{
 		"file mark", "file watch", "consumed file", "path history", "waiting files", "ignored files",
 	}},

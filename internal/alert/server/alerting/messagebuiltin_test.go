@@ -166,6 +166,7 @@ func jobSamples() []builtInSample {
 		{"job-failed", "nightly", alert.Critical, fact.All(failed, day, retry, see), complete},
 		{"job-file-changed", "orders/replaced", alert.Warning, workfact.ReplacedInUse.New("/srv/in/orders.csv", "db1", "s41"), nil},
 		{"job-file-open", "orders/db1", alert.Warning, workfact.StillWritten.New("/srv/in/orders.csv", "db1", 10*time.Minute), workfact.WriterGone.New("db1")},
+		{"job-retries-stopped", "nightly", alert.Warning, workfact.SeriesStopped.New("wd64kjni7ez7", 2, workfact.RetryFailed.New("kd2hqvv4")), nil},
 		{"job-late", "nightly/load", alert.Critical, fact.All(jobfact.LateEnd.New(job, due, ""), see), jobfact.SucceededLate.New(job)},
 		{"job-not-started", "nightly", alert.Critical, fact.All(workfact.Missed.New("nightly", due, workfact.TooLate.New()), day, retry), complete},
 		{"job-result", "nightly/load", alert.Critical, fact.All(failed, see), jobfact.Succeeded.New(job)},

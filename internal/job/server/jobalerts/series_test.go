@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/task/tasktest"
+	"github.com/futago/futago/raftfsm/command"
 )
 
 const seriesUnit = "{id: u, every_run: true, jobs: [{id: a" + onN1 + ", {id: b, when: {job: a}" + onN1 + "]}"
@@ -66,6 +67,7 @@ func TestSimRetrySeriesStopsAtAFailure(t *testing.T) {
 		s.Transfer()
 		playSession(s, first.ID)
 		playSession(s, turnOf(s, pieces[1]).ID, "b n1")
+		ops.Await("job-retries-stopped", alert.Warning)
 		s.Transfer()
 		if series := seriesOf(s); series.IsActive() || !fact.Is(series.Stopped, workfact.SeriesStopped) || !slices.Equal(series.Left, pieces[1:]) {
 			s.Fatalf("after the failure: %+v", series)
@@ -105,6 +107,43 @@ func TestSimRetrySeriesDecidesAtEachTurn(t *testing.T) {
 		playSession(s, last.ID)
 		if series := seriesOf(s); series.IsActive() || series.Stopped != nil || len(listed(s, "u")) > 0 {
 			s.Errorf("at the end: %+v, %+v", series, listed(s, "u"))
+		}
+	})
+}
+
+func TestSimRetrySeriesRunsNothingUnasked(t *testing.T) {
+	for name, meanwhile := range map[string]func(s *tasktest.Sim, first string, pieces []string){
+		"a retry by hand fails": func(s *tasktest.Sim, first string, pieces []string) {
+			playSession(s, mustPaste(s, "retry "+pieces[1]).Session, "b n1")
+			playSession(s, first)
+		},
+		"the unit is removed": func(s *tasktest.Sim, first string, _ []string) {
+			endRun(s, first, futago.RunExited, func() { s.Must(s.Propose(&command.DeleteJobUnit{Unit: "u"})) })
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				problemSite(s, "{parallel: true, "+seriesUnit[1:])
+				pieces := failNights(s, 3)
+				meanwhile(s, turnOf(s, pieces[0]).ID, pieces)
+				series := seriesOf(s)
+				open, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{Open: true, Limit: 10})
+				if err != nil || len(open.Sessions) > 0 || series.Stopped == nil {
+					s.Errorf("got %+v, the open sessions %+v, %v", series, open.Sessions, err)
+				}
+			})
+		})
+	}
+}
+
+func TestSimRestoreStopsARetrySeries(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		problemSite(s, seriesUnit)
+		turnOf(s, failNights(s, 3)[0])
+		s.Restore(s.Backup(), time.Hour)
+		s.Leader()
+		if series := seriesOf(s); series.Stopped == nil || !fact.Is(series.Stopped.Cause, workfact.SeriesInDoubt) {
+			s.Errorf("got %+v", series)
 		}
 	})
 }

@@ -49,7 +49,7 @@ func (s Service) startSeries(ctx context.Context, a service.Actor, r scheduler.R
 			series.Left = append(series.Left, e.ID)
 		}
 	}
-	series.Total = len(series.Left)
+	series.Total, series.StartedAt = len(series.Left), s.Env.Now().UTC()
 	if err := s.refuseSecondSeries(ctx, series.Unit); err != nil {
 		return out, err
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/workfact"
 	"github.com/futago/futago/internal/futago"
@@ -20,6 +21,8 @@ import (
 )
 
 const (
+	// retriesStopped is the alert of a series that has ended with work left.
+	retriesStopped = "job-retries-stopped"
 	// seriesPace is how often an active series looks at its session.
 	seriesPace = 250 * time.Millisecond
 	// seriesKept is how long the outcome of a series can be read.
@@ -29,6 +32,7 @@ const (
 // SeriesRunner is the leader task that carries out each [work.Series].
 type SeriesRunner struct {
 	*Scheduler
+	Alerts alert.Sink
 	// Survives is [Request.Survives].
 	Survives func(session string) bool
 }
@@ -87,7 +91,7 @@ func (s SeriesRunner) step(ctx context.Context, replica *task.Replica, unit futa
 	if isUnchanged && proposal == nil {
 		return nil
 	}
-	if err := saveSeries(ctx, log, b, series); err != nil || proposal == nil {
+	if err := s.save(ctx, log, b, series); err != nil || proposal == nil {
 		return err
 	}
 	err = s.env.ProposeAs(ctx, replica, series.User, r.ID, proposal)
@@ -96,10 +100,19 @@ func (s SeriesRunner) step(ctx context.Context, replica *task.Replica, unit futa
 	}
 	s.stop(&series, refusalOf(err))
 	b.Step++
-	return saveSeries(ctx, log, b, series)
+	return s.save(ctx, log, b, series)
 }
 
-func saveSeries(ctx context.Context, log record.Log, b record.Batch, series work.Series) error {
+// save stores a series. If that has stopped, it first tells the operator, who may have left.
+func (s SeriesRunner) save(ctx context.Context, log record.Log, b record.Batch, series work.Series) error {
+	if series.Stopped != nil {
+		signal := alert.System(retriesStopped, string(series.Unit), alert.Warning, series.Stopped)
+		signal.Unit, signal.Session = string(series.Unit), series.Session
+		signal.Expire, signal.Kind = task.OccurrenceLife, alert.Again
+		if err := s.Alerts.Submit(ctx, alert.Input{Signals: []alert.Signal{signal}}); err != nil {
+			return err
+		}
+	}
 	if err := work.StoredSeries.Put(&b, string(series.Unit), series); err != nil {
 		return err
 	}
@@ -112,6 +125,14 @@ func (s SeriesRunner) plan(ctx context.Context, r Request, series *work.Series) 
 	session, err := l.Session(ctx, series.Session)
 	if err != nil || !series.IsActive() {
 		return nil, err
+	}
+	gaps, err := work.Restores.Scan(ctx, r.Replica.Records(), record.Range{})
+	if err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(gaps, func(p futago.Period) bool { return p.Until.IsZero() || p.Until.After(series.StartedAt) }) {
+		s.stop(series, workfact.SeriesInDoubt.New())
+		return nil, nil //nolint:nilnil // nothing is due
 	}
 	if session != nil {
 		switch whole := session.Job(cmp.Or(session.Start.Job, session.Start.Unit.ID)); {
@@ -138,6 +159,14 @@ func (s SeriesRunner) plan(ctx context.Context, r Request, series *work.Series) 
 
 // retry plans the turn of a piece. It follows a retry that somebody else has started.
 func (s SeriesRunner) retry(ctx context.Context, r Request, series *work.Series, e *ledger.Entry) (command.Proposal, error) {
+	_, err := r.Replica.Store.JobUnit(ctx, series.Unit)
+	if futago.CodeOf(err) == futago.CodeNotFound { // its work counts as unfinished a moment longer
+		s.stop(series, workfact.UnitRemoved.New(series.Unit))
+		return nil, nil //nolint:nilnil // nothing is due
+	}
+	if err != nil {
+		return nil, err
+	}
 	latest, err := ledger.Ledger{Replica: r.Replica}.Session(ctx, e.Latest)
 	if err != nil {
 		return nil, err
@@ -145,6 +174,10 @@ func (s SeriesRunner) retry(ctx context.Context, r Request, series *work.Series,
 	if slices.Contains(e.Open, e.Latest) && !hasTrouble(latest) {
 		series.Session = e.Latest
 		return nil, nil //nolint:nilnil // it is under way
+	}
+	if last := e.Last(); last.At.After(series.StartedAt) { // the operator has not seen that result
+		s.stop(series, workfact.RetryFailed.New(last.Session))
+		return nil, nil //nolint:nilnil // nothing is due
 	}
 	op := work.WorkOperation{Verb: work.VerbRetry, Unknown: series.Unknown, Comment: series.Comment}
 	out, proposal, err := s.Repair(ctx, r, e.ID, op)
