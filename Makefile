@@ -149,8 +149,8 @@ build/release/%/bin/futago:
 BESIDE_BASELINE = FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -benchtime 1x -timeout 0 -baseline '$(abspath $(BASELINE))'
 
 .PHONY: bench-site bench-reads
-bench-site: deps optimised $(BASELINE) ## bench: CPU, memory and disk writes of four sites, beside Prometheus, as root: LENGTH=1m BASELINE=binary
-	$(BESIDE_BASELINE) -bench 'BenchmarkSite' -length $(or $(LENGTH),1m)
+bench-site: deps optimised $(BASELINE) ## bench: CPU, memory and disk writes of four sites, beside Prometheus, as root: LENGTH=1m SITE=300-hosts BASELINE=binary
+	$(BESIDE_BASELINE) -bench 'BenchmarkSite/$(SITE)' -length $(or $(LENGTH),1m)
 
 bench-reads: deps optimised $(BASELINE) ## bench: every page of an old site, and PromQL beside Prometheus and VictoriaMetrics: BASELINE=binary
 	$(BESIDE_BASELINE) -bench OldSite
