@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/netip"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -22,11 +21,9 @@ func TestNamesakes(t *testing.T) {
 	s := newSite(t, rig.Options{Lab: lab.Config{Hosts: []string{"a", "b", "w", "d1", "tokyo", "cloud", "twin"}}})
 	c := s.Client("a")
 	defer c.Close()
-	addNode := func(id, host string) (warnings string) {
-		c := c.WithWarnings(func(text string) { warnings += text })
+	addNode := func(id, host string) {
 		node := futago.Node{ID: futago.FacilityID(id), Platform: futago.PlatformLinux, HostNames: []string{"db1"}, Addresses: []netip.Addr{s.Lab.Addr(host)}}
 		s.must(c.Do(t.Context(), http.MethodPut, "/api/v1/nodes/"+id, "", node, nil))
-		return warnings
 	}
 	serves := func(host string, node futago.FacilityID) {
 		s.Await(time.Minute, host+" serves only "+string(node), func() error {
@@ -46,9 +43,16 @@ func TestNamesakes(t *testing.T) {
 	s.Enrol("tokyo", named)
 	s.Start("tokyo")
 	serves("tokyo", "tokyo-db1")
-	if got := addNode("twin", "tokyo"); !strings.Contains(got, "agent tokyo serves node tokyo-db1") || !strings.Contains(got, "--facility twin") {
-		t.Errorf("the warnings are %q", got)
-	}
+	addNode("twin", "tokyo")
+	s.Await(time.Minute, "the agent of tokyo-db1 has met its twin", func() error {
+		var list []futago.Agent
+		err := c.Get(t.Context(), "/api/v1/agents", nil, &list)
+		if len(list) == 1 && list[0].Host != nil && slices.Contains(list[0].Host.Twins, "twin") {
+			return nil
+		}
+		return errors.Join(err, fmt.Errorf("%+v", list))
+	})
+	serves("tokyo", "tokyo-db1")
 
 	s.Enrol("twin", named, "twin") // it never connects
 	serves("tokyo", "tokyo-db1")

@@ -24,10 +24,11 @@ func deliver(t *testing.T, url, password string, body []byte, at time.Time) (out
 	defer c.Close()
 	err := c.SendSamples(t.Context(), body)
 	t.Logf("%s: %v", url, err)
+	takesProbe := func(at time.Time) bool { return c.SendSamples(t.Context(), to.Probe(at)) == nil }
 	switch {
 	case err == nil:
 		return "delivered"
-	case destination.ReplyOf(err).Verdict == peer.Refused && c.SendSamples(t.Context(), to.Probe(at)) == nil:
+	case destination.ReplyOf(err).Verdict == peer.Refused && (takesProbe(at) || takesProbe(time.Now())):
 		return "dropped"
 	}
 	return "kept"
