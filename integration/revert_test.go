@@ -117,9 +117,15 @@ func (r *reverter) revert(host string, how int) {
 		}
 		r.use(host)
 		// The agent answers with the result that it remembers. The count of starts below shows that it repeats nothing.
-		settled := r.ended(pending, time.Minute).Whole
-		if settled.Status != futago.JobNormal {
-			r.t.Errorf("the finished run was settled as %+v", settled)
+		held := r.ended(pending, time.Minute).Whole
+		if run := held.Jobs[0].Runs[0]; run.Status != futago.JobNormal {
+			r.t.Errorf("the finished run was settled as %+v", run)
+		}
+		// A new session shows that success, because the lost history has held the first.
+		page, err := r.operator.Sessions(r.t.Context(), futago.SessionQuery{Unit: "pending", Limit: 1})
+		r.must(err)
+		if closing := r.ended(page.Sessions[0].ID, time.Minute).Whole; closing.Status != futago.JobNormal {
+			r.t.Errorf("its work was settled as %+v", closing)
 		}
 	}
 	if how != besideRunningPeer {
