@@ -54,7 +54,7 @@ func TestCloseDateInNightsAndWeekends(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", name, hours[3:6], c.want)
 		}
 		compiled, _ := Compile([]futago.Calendar{closed})
-		if _, err := compiled["c"].DeadRule(&closed); err != nil {
+		if _, err := new(Judge).DeadRule(compiled["c"], &closed); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -32,13 +32,17 @@ var Calendars = resource.Declare(resource.Declaration[futago.Calendar]{
 	},
 	CheckAll: func(_ context.Context, _ resource.Catalog, before, after []futago.Calendar, changed int) ([]string, error) {
 		compiled, err := calendar.Compile(after)
+		var judge calendar.Judge
 		for i := 0; err == nil && i < changed; i++ {
 			c := &after[i]
 			if slices.ContainsFunc(before, func(old futago.Calendar) bool { return old.Name == c.Name && reflect.DeepEqual(old.Rules, c.Rules) }) {
 				continue
 			}
-			if _, err := compiled[c.Name].DeadRule(c); err != nil {
+			if _, err := judge.DeadRule(compiled[c.Name], c); err != nil {
 				return nil, fmt.Errorf("calendar %q: %w", c.Name, err)
+			}
+			if judge.IsExhausted() {
+				return []string{fmt.Sprintf("calendar %q and those after it were not checked for rules that can never apply, because that would take too long", c.Name)}, nil
 			}
 		}
 		return nil, err
