@@ -330,6 +330,7 @@ const providerSession = `
 	not grep -E '^ +- "' plan.out
 	tofu plan -detailed-exitcode
 
+	m destination remove d --force # it has been failing, so its backlog keeps it
 	tofu destroy -auto-approve
 	test -z "$(tofu state list)"
 	not m node show n0

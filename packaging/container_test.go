@@ -72,23 +72,24 @@ const upgradedContainer = `
 	old --rm $image init --single --name plant1 --cluster 127.0.0.1:7701 --address "$ADDRESS:7700"
 	old -d --name m $image controller
 	inside() { podman exec -i m futago "$@"; }
-	await says 'cluster version 7' inside status -v
+	await says 'cluster version 8' inside status -v
 	await inside monitor add web-site self --url "https://$ADDRESS:7700/healthz" --set insecure=true
 	inside user add admin --role admin <<<'a long password'
 	inside channel set - <<<'{name: chat, webhook: {url: "http://127.0.0.1:9/s3cret"}}'
 	logger -n 127.0.0.1 -P 5514 -d 'before the upgrade'
 	await says 'before the upgrade' inside events
 	podman cp m:/data/manager/pki/ca.crt ca.crt
-	stored() { inside monitor show web-page; inside channel show chat; inside monitor uses self -o json; }
+	stored() { inside channel show chat; inside monitor uses self -o json; }
 	stored >before
+	says 'version: "3"' inside monitor show web-page
 	podman rm --force --time 30 m
 
 	run -d --name m -v old:/data $image
 	await podman healthcheck run m
-	await says 'cluster version ([89]|[1-9][0-9])' inside status -v
+	await says 'cluster version (9|[1-9][0-9])' inside status -v
 	whoami 'a long password'
-	stored | grep -v '"outdated": true' | diff before -
-	says '"outdated": true' stored # web-site has a newer version
+	await says 'version: "([4-9]|[1-9][0-9])"' inside monitor show web-page # the upgrade renews its template
+	stored | diff before -
 	says 'before the upgrade' inside events
 	says unchanged inside channel set - <<<'{name: chat, webhook: {url: "http://127.0.0.1:9/s3cret"}}'
 	await says 'self +- +ok' inside monitor status web-page
