@@ -26,6 +26,7 @@ import (
 	"github.com/futago/futago/internal/config"
 	floatingaddress "github.com/futago/futago/internal/controller/address"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/manager"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/text/textfile"
 )
@@ -109,7 +110,7 @@ func (c *SetupCmd) setUp(e *cli.Env) error {
 	if c.Mode == modeRestore {
 		return c.restore(e, cfg)
 	}
-	if hasStarted(cfg) {
+	if hasStarted(e.Ctx, cfg) {
 		return c.resume(e, cfg)
 	}
 	if c.Mode == "ask" {
@@ -138,9 +139,17 @@ func (c *SetupCmd) readPassword() error {
 	return err
 }
 
-func hasStarted(cfg config.Config) bool {
-	_, err := os.Stat(filepath.Join(cfg.DataDir, "raft.db"))
-	return err == nil
+// hasStarted reports whether this host's manager runs or has run. It answers a moment before it has a log.
+func hasStarted(ctx context.Context, cfg config.Config) bool {
+	if _, err := os.Stat(filepath.Join(cfg.DataDir, "raft.db")); err == nil {
+		return true
+	}
+	conn, err := new(net.Dialer).DialContext(ctx, "unix", filepath.Join(cfg.DataDir, manager.SocketName))
+	if err != nil {
+		return false
+	}
+	_ = conn.Close() // nothing was sent
+	return true
 }
 
 func (c *SetupCmd) hasVote() bool { return c.Witness != "" || c.Third || c.Isolation || c.Fence }

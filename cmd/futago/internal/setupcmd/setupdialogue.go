@@ -108,7 +108,7 @@ func (c *SetupCmd) dialogue(e *cli.Env, cfg config.Config) error {
 	fmt.Fprintln(e.Err, "Futago setup. Enter accepts the value in brackets, and Ctrl-C cancels.")
 	for {
 		err := c.attempt(p, cfg)
-		if err == nil || p.err != nil || hasStarted(cfg) {
+		if err == nil || p.err != nil || hasStarted(e.Ctx, cfg) {
 			return cmp.Or(p.err, err)
 		}
 		fmt.Fprintf(e.Err, "\nThe setup failed: %s\n\n", cli.Printable(err.Error()))

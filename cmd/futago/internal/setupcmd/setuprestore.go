@@ -39,7 +39,7 @@ func (c *SetupCmd) checkRestoreFlags() error {
 
 // restore creates manager a from a backup, and starts the services. One that already runs is not restarted.
 func (c *SetupCmd) restore(e *cli.Env, cfg config.Config) error {
-	if hasStarted(cfg) {
+	if hasStarted(e.Ctx, cfg) {
 		return futago.Errorf(futago.CodeConflict, "this host is already a member of a cluster").
 			WithAction("restore on a host without a member; if a restore was interrupted here, run systemctl enable --now futago futago-groups")
 	}
