@@ -123,8 +123,9 @@ func (c *consoleSite) countEndedSilences() {
 // TestConsoleKeyReportsItsEffect presses a on an alert, and then on a row that does not show that yet.
 func TestConsoleKeyReportsItsEffect(t *testing.T) {
 	c := newSmallSite(t)
-	row := fmt.Sprint("#alert-row-", c.admin.awaitAlerts("name=port", 3, (*alert.Alert).Open)[0].ID)
-	for _, result := range []string{" · port)", "Nothing changed."} {
+	first := c.admin.awaitAlerts("name=port", 3, (*alert.Alert).Open)[0]
+	row := fmt.Sprint("#alert-row-", first.ID)
+	for _, result := range []string{"Acknowledged: 1 (" + first.Node + " · port)", "Nothing changed."} {
 		c.Open(c.base + "/alerts?show=all")
 		c.Until(fmt.Sprintf(`((row) => {
 			delete row.dataset.owner;
