@@ -139,7 +139,7 @@ func (e Editor) returningNodes(ctx context.Context, next *node.Index, removed []
 	if err != nil || len(registration.Rules) == 0 {
 		return nil, err
 	}
-	agents, err := e.Agents(ctx)
+	agents, err := e.listAgents(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -18,7 +18,7 @@ func (e Editor) addPlanInputs(ctx context.Context, s *templates.Site, needsAgent
 	s.ExpectedAgents, s.Declarative = request.ExpectedAgents, request.Declarative
 	s.AssumesTemplates = slices.Contains(request.Assumed, resource.Anything)
 	if needsAgents && e.Agents != nil {
-		s.Agents, err = e.Agents(ctx)
+		s.Agents, err = e.listAgents(ctx)
 	}
 	return err
 }
