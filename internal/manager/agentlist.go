@@ -3,6 +3,7 @@ package manager
 import (
 	"context"
 	"net/netip"
+	"slices"
 	"sync"
 
 	"github.com/futago/futago/internal/futago"
@@ -78,4 +79,18 @@ func (r roster) IsOfGroup(a netip.Addr) bool {
 		}
 	}
 	return known.all[a]
+}
+
+// hostAddress returns the address of the host that a connection has come from. A connection from this host
+// to a floating address has that as its source too, which must not become the address of this host's node.
+func hostAddress(m *Manager, from netip.Addr) netip.Addr {
+	isFloating := slices.ContainsFunc(m.cfg.Floating.Addresses, func(p netip.Prefix) bool { return p.Addr() == from })
+	if !isFloating {
+		return from
+	}
+	own, err := netip.ParseAddrPort(m.dir.Node().Members[m.node.Member].Cluster)
+	if err != nil { // it is published by name
+		return from
+	}
+	return own.Addr()
 }

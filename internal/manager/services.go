@@ -2,6 +2,7 @@ package manager
 
 import (
 	"context"
+	"net/netip"
 
 	"github.com/futago/futago/internal/access/server/accountservice"
 	"github.com/futago/futago/internal/alert/server/alertservice"
@@ -93,6 +94,7 @@ func (m *Manager) agentService(host *serve.Host, groups groupservice.Service) ag
 		Host:          host,
 		List:          m.agents,
 		Issuer:        m.agentCA,
+		HostAddress:   func(from netip.Addr) netip.Addr { return hostAddress(m, from) },
 		Queues:        new(agentservice.Queues),
 		Nodes:         nodeservice.Service{Host: host},
 		Packages:      fleet.FilesOf(m.cfg.DataDir),

@@ -86,6 +86,7 @@ func (s Service) Agents(ctx context.Context) ([]futago.AgentStatus, error) {
 // PollAgent asks twice whether there is such an agent: it may be removed while its poll is
 // held, at the other manager too, or parked here.
 func (s Service) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, answer func(futago.AgentOrders, error)) (left func(silent bool)) {
+	from = s.HostAddress(from)
 	var registers futago.FacilityID
 	if host, _ := agents.Host(a, p); s.List.Leads() && len(a.Facilities) == 0 && len(host.HostNames) > 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), s.Env.ProposeTimeout)

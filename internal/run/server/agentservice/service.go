@@ -3,6 +3,7 @@ package agentservice
 
 import (
 	"context"
+	"net/netip"
 
 	"github.com/futago/futago/internal/cluster/member"
 	"github.com/futago/futago/internal/futago"
@@ -30,6 +31,8 @@ type Service struct {
 	CA        func() []byte
 	Pin       func() string
 	Addresses func(context.Context) []string
+	// HostAddress returns the address of the host that a connection has come from.
+	HostAddress func(from netip.Addr) netip.Addr
 	// Leader returns the leader and its API address, if there is one.
 	Leader func() (futago.MemberID, string)
 
