@@ -3,6 +3,7 @@ package monitoring
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
@@ -72,17 +73,46 @@ type itemState struct {
 	failed    bool  // the last result confirmed a new failure
 }
 
+func newItemState(key string) itemState {
+	return itemState{last: Verdict{Key: key, Priority: alert.OK}}
+}
+
+// position returns where an item is or belongs. It compares in place, because items are large.
+func (s *State) position(key string) (at int, found bool) {
+	return sort.Find(len(s.items), func(i int) int { return cmp.Compare(key, s.items[i].last.Key) })
+}
+
 func (s *State) item(key string) *itemState {
-	i, found := slices.BinarySearchFunc(s.items, key, func(i itemState, key string) int { return cmp.Compare(i.last.Key, key) })
+	i, found := s.position(key)
 	if !found {
-		s.items = slices.Insert(s.items, i, itemState{last: Verdict{Key: key, Priority: alert.OK}})
+		s.items = slices.Insert(s.items, i, newItemState(key))
 	}
 	return &s.items[i]
 }
 
+// addItems adds the new items of a result together, in time that is linear apart from sorting their keys.
+func (s *State) addItems(r Result) {
+	var keys []string
+	for n := range r {
+		if s.find(r[n].Key) == nil {
+			keys = append(keys, r[n].Key)
+		}
+	}
+	slices.Sort(keys)
+	keys = slices.Compact(keys)
+	old := len(s.items)
+	s.items = slices.Grow(s.items, len(keys))[:old+len(keys)]
+	for n, key := range slices.Backward(keys) {
+		for ; old > 0 && s.items[old-1].last.Key > key; old-- {
+			s.items[old+n] = s.items[old-1]
+		}
+		s.items[old+n] = newItemState(key)
+	}
+}
+
 // find returns an item, or nil. Like that of item, the pointer is valid until an item is added.
 func (s *State) find(key string) *itemState {
-	i, found := slices.BinarySearchFunc(s.items, key, func(i itemState, key string) int { return cmp.Compare(i.last.Key, key) })
+	i, found := s.position(key)
 	if !found {
 		return nil
 	}
@@ -161,6 +191,7 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	renumbered := s.renumbered(r)
 	r = p.orEmpty(s.recall(p, r))
 	divides := !p.Kind.oneProblem
+	s.addItems(r)
 	for _, item := range r {
 		i := s.item(item.Key)
 		i.longName = cmp.Or(item.LongName, i.longName)
