@@ -53,8 +53,14 @@ type groupAddresses struct {
 	all      map[netip.Addr]bool
 }
 
-// IsOfGroup implements [agents.Index].
-func (r roster) IsOfGroup(a netip.Addr) bool {
+// Floats implements [agents.Index].
+func (r roster) Floats(a netip.Addr) bool { return r.isOfLeader(a) || r.isOfGroup(a) }
+
+func (r roster) isOfLeader(a netip.Addr) bool {
+	return slices.ContainsFunc(r.m.cfg.Floating.Addresses, func(p netip.Prefix) bool { return p.Addr() == a })
+}
+
+func (r roster) isOfGroup(a netip.Addr) bool {
 	ses, err := r.m.session()
 	if err != nil {
 		return false
@@ -82,10 +88,9 @@ func (r roster) IsOfGroup(a netip.Addr) bool {
 }
 
 // hostAddress returns the address of the host that a connection has come from. A connection from this host
-// to a floating address has that as its source too, which must not become the address of this host's node.
+// to a floating address has that as its source too.
 func hostAddress(m *Manager, from netip.Addr) netip.Addr {
-	isFloating := slices.ContainsFunc(m.cfg.Floating.Addresses, func(p netip.Prefix) bool { return p.Addr() == from })
-	if !isFloating {
+	if !(roster{m}).isOfLeader(from) {
 		return from
 	}
 	own, err := netip.ParseAddrPort(m.dir.Node().Members[m.node.Member].Cluster)

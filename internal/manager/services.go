@@ -76,7 +76,7 @@ func (m *Manager) serviceHost() *serve.Host {
 		Propose:   m.propose,
 		Fetch:     m.link.Fetch,
 		AgentSkew: m.agents.Skew,
-		AgentList: func(ctx context.Context) ([]futago.AgentStatus, error) { return m.services.Agents.Agents(ctx) },
+		AgentList: func(ctx context.Context) ([]futago.AgentStatus, error) { return m.services.Agents.AgentHosts(ctx) },
 
 		AwaitLeader: func(ctx context.Context, dryRun bool) error { return awaitCurrent(ctx, m, dryRun) },
 		Term: func() *term.Term {

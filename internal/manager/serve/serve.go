@@ -50,7 +50,7 @@ type Host struct {
 	// Fetch asks another member one of the services' queries.
 	Fetch func(ctx context.Context, member futago.MemberID, uri string) (io.ReadCloser, error)
 
-	// AgentList returns the agents as the leader knows them.
+	// AgentList returns the agents as the leader knows them, with only their hosts' own addresses.
 	AgentList func(context.Context) ([]futago.AgentStatus, error)
 	// AgentSkew returns how far the clock of an agent is ahead.
 	AgentSkew func(id string) time.Duration

@@ -28,8 +28,8 @@ type Index interface {
 	Agent(p futago.AgentPoll) (served []futago.FacilityID, problem string)
 	// Node returns a node and whether there is one.
 	Node(id futago.FacilityID) (futago.Node, bool)
-	// IsOfGroup reports whether an address is that of a failover group.
-	IsOfGroup(netip.Addr) bool
+	// Floats reports whether an address moves between hosts, with the leader or with a failover group.
+	Floats(netip.Addr) bool
 }
 
 // Runs keeps the orders for agents. It is safe for concurrent use. Whoever changes what

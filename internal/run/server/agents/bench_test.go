@@ -275,4 +275,4 @@ func visit(ctx context.Context, at, name string, cert tls.Certificate) error {
 	}
 }
 
-func (byName) IsOfGroup(netip.Addr) bool { return false }
+func (byName) Floats(netip.Addr) bool { return false }

@@ -51,7 +51,7 @@ func (w *world) Agent(p futago.AgentPoll) (served []futago.FacilityID, problem s
 	return served, problem
 }
 
-func (w *world) IsOfGroup(a netip.Addr) bool { return slices.Contains(w.ofGroups, a) }
+func (w *world) Floats(a netip.Addr) bool { return slices.Contains(w.ofGroups, a) }
 
 func (w *world) Node(id futago.FacilityID) (futago.Node, bool) {
 	w.mu.Lock()

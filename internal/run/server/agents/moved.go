@@ -68,13 +68,14 @@ func (s *session) renaming(node futago.FacilityID) string {
 // readdressing returns the repair for a host with a new address whose token named no node, or "".
 func (l *List) readdressing(s *session, node futago.FacilityID) string {
 	n, exists := l.o.Index.Node(node)
-	i := slices.IndexFunc(s.poll.Addresses, netip.Addr.IsGlobalUnicast)
+	own := l.OwnAddresses(s.poll.Addresses)
+	i := slices.IndexFunc(own, netip.Addr.IsGlobalUnicast)
 	if len(s.agent.Facilities) > 0 || !exists || i < 0 || !l.isCalled(s.poll, n) || !l.hasMoved(s.poll, []futago.FacilityID{node}) {
 		return ""
 	}
-	if slices.Contains(s.poll.Addresses, s.from) { // of several, the one that it connects from
-		i = slices.Index(s.poll.Addresses, s.from)
+	if slices.Contains(own, s.from) { // of several, the one that it connects from
+		i = slices.Index(own, s.from)
 	}
-	address := s.poll.Addresses[i].Unmap().WithZone("")
+	address := own[i].Unmap().WithZone("")
 	return fmt.Sprintf("its host now has the address %s; if that is the right host, run futago node set %s --address %[1]s", address, node)
 }

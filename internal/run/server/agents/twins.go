@@ -63,8 +63,13 @@ func (l *List) fixedAddresses(id futago.FacilityID, ofHost []netip.Addr) []netip
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(n.Addresses), func(a netip.Addr) bool {
-		return !slices.Contains(ofHost, a) || l.o.Index.IsOfGroup(a)
+		return !slices.Contains(ofHost, a) || l.o.Index.Floats(a)
 	})
+}
+
+// OwnAddresses returns those of a host's addresses that its node may have, because they stay with the host.
+func (l *List) OwnAddresses(ofHost []netip.Addr) []netip.Addr {
+	return slices.DeleteFunc(slices.Clone(ofHost), l.o.Index.Floats)
 }
 
 // twinsProblem explains why an agent serves none of some twins, or returns "".

@@ -83,6 +83,15 @@ func (s Service) Agents(ctx context.Context) ([]futago.AgentStatus, error) {
 	return reply.Agents, err
 }
 
+// AgentHosts is [Service.Agents] without the addresses that move between hosts, which a new node must not get.
+func (s Service) AgentHosts(ctx context.Context) ([]futago.AgentStatus, error) {
+	list, err := s.Agents(ctx)
+	for i := range list {
+		list[i].Addresses = s.List.OwnAddresses(list[i].Addresses)
+	}
+	return list, err
+}
+
 // PollAgent asks twice whether there is such an agent: it may be removed while its poll is
 // held, at the other manager too, or parked here.
 func (s Service) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, answer func(futago.AgentOrders, error)) (left func(silent bool)) {

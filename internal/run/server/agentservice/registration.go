@@ -26,6 +26,7 @@ func (s Service) RegisterHost(ctx context.Context, p futago.AgentPoll) (futago.F
 	if err != nil {
 		return "", err
 	}
+	p.Addresses = s.List.OwnAddresses(p.Addresses)
 	if id, err := x.Edit().Registrar(rules.Rules).Add(&p); err != nil || id == "" {
 		return "", nil //nolint:nilerr // the agent's problem, not this manager's: node.Index.Agent tells it
 	} else if p.Trial {
