@@ -210,6 +210,15 @@ func (s *service) served() (at time.Time, host string) {
 	return at, host
 }
 
+// answered is the same as served on a pair without a floating address.
+func (s *service) answered() (time.Time, string) {
+	if s.datagrams == nil {
+		return s.served()
+	}
+	last, _ := s.datagrams.Last()
+	return last.At, last.Holder
+}
+
 func (s *service) rest(t *testing.T) {
 	t.Helper()
 	for name, w := range s.writers {

@@ -183,6 +183,8 @@ func (w *onlyAddress) served() (time.Time, string) {
 	return a.At, a.Holder
 }
 
+func (w *onlyAddress) answered() (time.Time, string) { return w.served() }
+
 func (*onlyAddress) rest(*testing.T) {}
 
 func (w *onlyAddress) end(t *testing.T, r *round, undone time.Time) {

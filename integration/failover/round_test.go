@@ -27,6 +27,8 @@ type subject interface {
 type watch interface {
 	// served returns when clients were last served, and by which host.
 	served() (at time.Time, host string)
+	// answered returns when the floating address last answered, and from which host.
+	answered() (at time.Time, host string)
 	// rest stops what changes anything; the pair is mended after it.
 	rest(t *testing.T)
 	// end stops watching and judges the time from the fault to undone.
@@ -89,11 +91,7 @@ func run(t *testing.T, s subject, f fault) (r round) {
 			t.Fatalf("%s: %v", f.name, err)
 		}
 	}
-	for ; ; time.Sleep(5 * time.Millisecond) {
-		at, host := w.served()
-		if host != r.Host || time.Since(r.At) > s.patience() && time.Since(at) < 100*time.Millisecond {
-			break
-		}
+	for ; !r.settled(w, s.patience()); time.Sleep(5 * time.Millisecond) {
 		if time.Since(r.At) > time.Minute {
 			t.Errorf("%s of %s: nobody served for a minute", f.name, r.Host)
 			break
@@ -105,6 +103,17 @@ func run(t *testing.T, s subject, f fault) (r round) {
 	s.heal(t)
 	w.end(t, &r, undone)
 	return r
+}
+
+// settled reports whether the fault's outage is over: the other host has both the service and
+// the address, or patience has passed and both work. The address can move long after the service.
+func (r *round) settled(w watch, patience time.Duration) bool {
+	const lately = 100 * time.Millisecond
+	servedAt, server := w.served()
+	answeredAt, holder := w.answered()
+	moved := server != r.Host && holder != r.Host
+	working := time.Since(servedAt) < lately && time.Since(answeredAt) < lately
+	return moved || working && time.Since(r.At) > patience
 }
 
 // address judges what a client saw of the floating address. Neighbours is nil
