@@ -290,7 +290,7 @@ func TestAppliance(t *testing.T) {
 	if strings.Contains(read(t, a.prefix+".log"), "press Enter") {
 		t.Error("the machine with a seed offered its setup without a login")
 	}
-	trackApplication(t, ssh, b)
+	trackApplication(t, admin, ssh, b)
 }
 
 const trackedGroup = `
@@ -302,17 +302,20 @@ const trackedGroup = `
 
 // trackApplication stops and starts an application on host a while the other host is lost.
 // An imported monitor follows it, and host a does not reset.
-func trackApplication(t *testing.T, ssh string, other *guest) {
+func trackApplication(t *testing.T, admin, ssh string, other *guest) {
 	const bootID = "cat /proc/sys/kernel/random/boot_id"
 	shows := func(pattern string) {
 		t.Helper()
-		eventually(t, pattern, "{ "+ssh+"futago groups show web || true; } | sed '/^HOST B/,$d' | grep -E '"+pattern+"'")
+		// The copy on standard error explains a timeout.
+		eventually(t, pattern, "shown=$("+ssh+`futago groups show web || true); echo "$shown" >&2
+			sed '/^HOST B/,$d' <<<"$shown" | grep -E '`+pattern+"'")
 	}
 	shell(t, ssh+"bash -eux <<'E'"+trackedGroup+"E")
 	before := shell(t, ssh+bootID)
 	eventually(t, "the group", ssh+"futago groups set web.yaml")
 	shows("running on a")
 	shows("monitor app +ok")
+	awaitStatus(t, admin, "FULL", "[ab]") // a standby that lags must not take over
 	other.powerOff()
 	shell(t, ssh+"systemctl stop app")
 	shows("monitor app +failing")
