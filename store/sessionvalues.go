@@ -2,8 +2,10 @@ package store
 
 import (
 	"context"
+	"encoding/json"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
@@ -20,6 +22,26 @@ func (s *Store) SessionStart(ctx context.Context, id string) (start futago.JobSe
 		return err
 	})
 	return start, found, err
+}
+
+// SessionStartsBefore is [Store.SessionStart] for those of some sessions that began before a cluster version.
+func (s *Store) SessionStartsBefore(ctx context.Context, v clusterversion.Version, ids []string) (starts []futago.JobSession, err error) {
+	const query = "SELECT " + wholeSession + ` FROM sessions s WHERE s.id IN (SELECT value FROM json_each(?))
+		AND coalesce(CAST(s.doc AS TEXT) ->> 'cluster_version', 0) < ?`
+	wanted, _ := json.Marshal(ids) // strings always encode
+	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		starts = nil
+		return c.Query(ctx, func(row litedb.Row) error {
+			r, err := readSession(c.Path(), row, true)
+			if err != nil {
+				return err
+			}
+			start, err := r.start(c.Path())
+			starts = append(starts, start)
+			return err
+		}, query, string(wanted), int64(v))
+	})
+	return starts, err
 }
 
 // FoundValues returns the values in the results of a job's newest runs, including those that a later

@@ -20,6 +20,20 @@ func Declared(u futago.JobUnit) futago.JobUnit {
 	return u
 }
 
+// Unsealed returns the secrets that a session holds in clear, because it began before their names made them secrets.
+func Unsealed(s *futago.JobSession) (values []string) {
+	for i, v := range Declared(s.Unit).Variables {
+		if v.Type == s.Unit.Variables[i].Type {
+			continue
+		}
+		values = append(values, s.Given[v.Name])
+		if v.Value != nil {
+			values = append(values, *v.Value)
+		}
+	}
+	return slices.DeleteFunc(values, futago.IsSetting)
+}
+
 // looksSecret reports whether a variable has the name of a credential and is no mere setting, or holds a login.
 func looksSecret(v *futago.JobVariable) bool {
 	if v.Value == nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/job/server/scheduler"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/run/server/runsecrets"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -105,6 +106,13 @@ func (s Service) Sessions(ctx context.Context, q futago.SessionQuery) (futago.Se
 	if err != nil {
 		return page, err
 	}
+	unsealed, err := runsecrets.UnsealedIn(ctx, runsecrets.Finder{Replica: replica}, page.Sessions, func(h *futago.SessionHead) string { return h.ID })
+	if err != nil {
+		return futago.SessionPage{}, err
+	}
+	for i := range page.Sessions {
+		page.Sessions[i].Given = unsealed.Values(page.Sessions[i].ID, page.Sessions[i].Given)
+	}
 	for i := range page.Sessions {
 		if page.Sessions[i].AwaitsAgent, err = s.awaitsAgent(ctx, replica, &page.Sessions[i]); err != nil {
 			return page, err
@@ -143,5 +151,7 @@ func (s Service) Session(ctx context.Context, id string) (d futago.SessionDetail
 	if err := s.maskRuns(ctx, v.Runs); err != nil {
 		return d, err
 	}
-	return futago.SessionDetail{SessionStart: v.Start.Head(v.Number), Whole: engine.Tree(s.Env.Now(), v.Start, v.Jobs, v.Runs)}, nil
+	head := v.Start.Head(v.Number)
+	head.Given = runsecrets.UnsealedOf(v.Start).Values(id, head.Given)
+	return futago.SessionDetail{SessionStart: head, Whole: engine.Tree(s.Env.Now(), v.Start, v.Jobs, v.Runs)}, nil
 }

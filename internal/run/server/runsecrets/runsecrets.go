@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/secretvar"
 	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/site/kinds"
@@ -85,9 +86,11 @@ func (f Finder) Values(ctx context.Context, run *futago.Run) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+	values := runlog.UnsealedOf(&run.Batch.Order)
 	for i := range sessions {
 		start := &sessions[i]
 		holders = append(holders, start)
+		values = append(values, secretvar.Unsealed(start)...)
 		for _, job := range finders(&start.Unit) {
 			found, err := f.Store.FoundValues(ctx, start.ID, job, run.Facility, maxFinders)
 			if err != nil {
@@ -97,7 +100,7 @@ func (f Finder) Values(ctx context.Context, run *futago.Run) ([]string, error) {
 		}
 	}
 	text, err := json.Marshal(holders)
-	values := append(f.open(string(text)), runlog.UnsealedOf(&run.Batch.Order)...)
+	values = append(values, f.open(string(text))...)
 	slices.Sort(values)
 	return slices.Compact(values), err
 }

@@ -1,32 +1,44 @@
 package runservice
 
 import (
+	"context"
 	"encoding/json"
-	"maps"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/server/jobservice"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/run/server/runsecrets"
+	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/text/credential"
 )
 
-// maskRun hides the credentials of a run that a client reads.
-func maskRun(run *futago.Run) {
-	maskOrder(&run.Batch.Order)
-	for _, result := range []*futago.RunResult{run.Result, run.Evidence} {
-		if result != nil {
-			result.Captured = jobservice.MaskFound(result.Captured)
+// maskRuns hides the credentials of runs that a client reads.
+func maskRuns(ctx context.Context, replica *task.Replica, runs []futago.Run) error {
+	sessionOf := func(run *futago.Run) string { return run.Batch.Order.Session }
+	unsealed, err := runsecrets.UnsealedIn(ctx, runsecrets.Finder{Replica: replica}, runs, sessionOf)
+	if err != nil {
+		return err
+	}
+	for i := range runs {
+		run := &runs[i]
+		maskOrder(&run.Batch.Order, unsealed)
+		for _, result := range []*futago.RunResult{run.Result, run.Evidence} {
+			if result != nil {
+				result.Captured = jobservice.MaskFound(result.Captured)
+			}
 		}
 	}
+	return nil
 }
 
 // maskOrder hides the credentials of an order that a client reads. That includes sealed ones,
 // which any other order could have opened.
-func maskOrder(o *futago.RunOrder) {
+func maskOrder(o *futago.RunOrder, unsealed runsecrets.Unsealed) {
 	for _, text := range []*string{&o.Command, &o.User, &o.Directory, &o.OutputFile, &o.StopCommand, &o.Input} {
-		*text = credential.MaskSealed(*text)
+		*text = unsealed.Text(o.Session, credential.MaskSealed(*text))
 	}
-	o.Env = maps.Clone(o.Env)
+	o.Script = unsealed.Text(o.Session, o.Script)
+	o.Env = unsealed.Values(o.Session, o.Env)
 	for name, value := range o.Env {
 		o.Env[name] = credential.MaskSealed(value)
 	}
@@ -37,6 +49,9 @@ func maskOrder(o *futago.RunOrder) {
 	o.Task = json.RawMessage(credential.MaskSealed(string(o.Task)))
 	var t futago.JobTask
 	if json.Unmarshal(o.Task, &t) == nil && t.HTTP != nil {
+		t.HTTP.URL = unsealed.Text(o.Session, t.HTTP.URL)
+		t.HTTP.Body = unsealed.Text(o.Session, t.HTTP.Body)
+		t.HTTP.Headers = unsealed.Values(o.Session, t.HTTP.Headers)
 		resource.Mask(&t)
 		o.Task, _ = json.Marshal(t) // it was decoded from JSON
 	}

@@ -126,10 +126,13 @@ func (s Service) Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage, e
 		return futago.RunPage{}, err
 	}
 	page, err := replica.Store.Runs(ctx, q)
-	for i := range page.Runs {
-		maskRun(&page.Runs[i])
+	if err == nil {
+		err = maskRuns(ctx, replica, page.Runs)
 	}
-	return page, err
+	if err != nil {
+		return futago.RunPage{}, err
+	}
+	return page, nil
 }
 
 // Run returns one run with its output.
@@ -147,8 +150,11 @@ func (s Service) Run(ctx context.Context, name string) (futago.Run, error) {
 		return futago.Run{}, err
 	}
 	run.Result, run.Evidence = secrets.Result(run.Result), secrets.Result(run.Evidence)
-	maskRun(&run)
-	return run, nil
+	shown := []futago.Run{run}
+	if err := maskRuns(ctx, replica, shown); err != nil {
+		return futago.Run{}, err
+	}
+	return shown[0], nil
 }
 
 // RunChanges counts the commits that changed runs or job sessions.
