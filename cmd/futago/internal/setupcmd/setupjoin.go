@@ -108,7 +108,12 @@ func fingerprintAt(ctx context.Context, address string) (string, error) {
 // signedIn sends requests with a password to a manager whose CA is pinned.
 type signedIn struct{ address, pin, user, password string }
 
+// do sends a request, and repeats it while the manager is unavailable, as when it starts.
 func (s signedIn) do(ctx context.Context, method, path string, body []byte, out any) error {
+	return cli.Retry(ctx, startTimeout, func() error { return s.attempt(ctx, method, path, body, out) })
+}
+
+func (s signedIn) attempt(ctx context.Context, method, path string, body []byte, out any) error {
 	ctx, cancel := context.WithTimeout(ctx, hostconfig.ContactTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, method, "https://"+s.address+path, bytes.NewReader(body))
@@ -126,7 +131,11 @@ func (s signedIn) do(ctx context.Context, method, path string, body []byte, out 
 	if res.StatusCode >= http.StatusMultipleChoices {
 		var problem joinTokenReply
 		_ = reply.Decode(&problem) // the status remains
-		return fmt.Errorf("%s answered %s: %s", s.address, res.Status, problem.Detail)
+		code := futago.CodeInvalid
+		if res.StatusCode == http.StatusServiceUnavailable {
+			code = futago.CodeUnavailable
+		}
+		return futago.Errorf(code, "%s answered %s: %s", s.address, res.Status, problem.Detail)
 	}
 	return reply.Decode(out)
 }

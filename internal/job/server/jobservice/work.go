@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/job/server/scheduler"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/internal/run/server/runsecrets"
 	"github.com/futago/futago/internal/site/service"
 )
 
@@ -20,17 +19,7 @@ func (s Service) UnfinishedWork(ctx context.Context, unit futago.JobID) (list []
 	if err != nil {
 		return nil, err
 	}
-	if list, err = (ledger.Ledger{Replica: replica}).List(ctx, unit); err != nil {
-		return nil, err
-	}
-	unsealed, err := runsecrets.UnsealedIn(ctx, runsecrets.Finder{Replica: replica}, list, func(w *work.UnfinishedWork) string { return w.Session })
-	if err != nil {
-		return nil, err
-	}
-	for i := range list {
-		list[i].Inputs = unsealed.Values(list[i].Session, list[i].Inputs)
-	}
-	return list, nil
+	return ledger.Ledger{Replica: replica}.List(ctx, unit)
 }
 
 // PastDays visits the rows of expired sessions, and one for each missed start that was superseded.
