@@ -6,10 +6,12 @@ import (
 	"encoding/json"
 	"hash/maphash"
 	"path"
+	"strings"
 	"sync"
 
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 )
 
@@ -32,7 +34,8 @@ func (s Service) AuditTrail(ctx context.Context, q access.Query) (access.Page, e
 
 // maskAudit hides the credentials that an earlier release recorded in the audit trail.
 func maskAudit(entries []access.Entry) {
-	for _, e := range entries {
+	for n, e := range entries {
+		entries[n].Detail = withMaskedCommand(e.Detail)
 		key := cleanChanges.keyOf(e.Changes)
 		if len(e.Changes) == 0 || cleanChanges.has(key) {
 			continue
@@ -57,6 +60,18 @@ func maskAudit(entries []access.Entry) {
 			cleanChanges.add(key)
 		}
 	}
+}
+
+// withMaskedCommand masks the passwords in the command of an operation's arguments.
+func withMaskedCommand(arguments string) string {
+	var run futago.RunOrder
+	if json.Unmarshal([]byte(arguments), &run) != nil || run.Command == "" {
+		return arguments
+	}
+	recorded, _ := json.Marshal(run.Command) // strings always encode
+	resource.Mask(&run)
+	masked, _ := json.Marshal(run.Command)
+	return strings.Replace(arguments, string(recorded), string(masked), 1)
 }
 
 // maxClean bounds cleanChanges, which then begins again.
