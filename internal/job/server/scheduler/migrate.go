@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
@@ -12,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/job/jobtext"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/run/found"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -35,9 +38,14 @@ func keepCourse(ctx context.Context, m task.Migrating) error {
 	}
 	given := givenValues(units, triggers)
 	for _, u := range units {
+		past, err := pastValues(ctx, m.Replica, &u)
+		if err != nil {
+			return err
+		}
+		known := slices.Concat(given[u.ID], past)
 		before, _ := json.Marshal(u) // its types cannot fail
 		jobtext.KeepEarlierCourse(&u)
-		jobtext.KeepEncodedValues(&u, func(j *futago.Job, name string) []string { return storedValues(m, &u, j, name, given) })
+		jobtext.KeepEncodedValues(&u, func(j *futago.Job, name string) []string { return storedValues(m, &u, j, name, known) })
 		if after, _ := json.Marshal(u); bytes.Equal(before, after) {
 			continue
 		}
@@ -66,8 +74,33 @@ func givenValues(units []futago.JobUnit, triggers []futago.Trigger) map[futago.J
 	return given
 }
 
-// storedValues returns the values of a job's variable that are part of the configuration.
-func storedValues(m task.Migrating, u *futago.JobUnit, j *futago.Job, name string, given map[futago.JobID][]map[string]string) (values []string) {
+// pastSessions is how many of a unit's sessions show which values it gets at run time.
+const pastSessions = 10
+
+// pastValues returns the variables that the latest sessions of a unit with HTTP jobs were given, or have found.
+func pastValues(ctx context.Context, replica *task.Replica, u *futago.JobUnit) (past []map[string]string, _ error) {
+	if batch.First(&u.Job, func(j *futago.Job) bool { return j.HTTP != nil }) == nil {
+		return nil, nil
+	}
+	page, err := replica.Store.Sessions(ctx, futago.SessionQuery{Unit: u.ID, Limit: pastSessions})
+	if err != nil {
+		return nil, err
+	}
+	for i := range page.Sessions {
+		s, err := replica.Store.Session(ctx, page.Sessions[i].ID)
+		if err != nil {
+			return nil, err
+		}
+		past = append(past, s.Start.Given)
+		for k := range s.Runs {
+			past = append(past, s.Runs[k].Output)
+		}
+	}
+	return past, nil
+}
+
+// storedValues returns the values of a job's variable that are part of the configuration, or among some known variables.
+func storedValues(m task.Migrating, u *futago.JobUnit, j *futago.Job, name string, known []map[string]string) (values []string) {
 	if own, ofNode := strings.CutPrefix(name, "node."); ofNode {
 		for _, n := range m.Replica.Machine.Index().Members(futago.FacilityID(j.On)) {
 			values = append(values, n.Variables[own])
@@ -78,8 +111,8 @@ func storedValues(m task.Migrating, u *futago.JobUnit, j *futago.Job, name strin
 			values = append(append(values, v.Choices...), *cmp.Or(v.Value, new("")))
 		}
 	}
-	for _, variables := range given[u.ID] {
-		values = append(values, variables[name])
+	for _, variables := range known {
+		values = slices.AppendSeq(values, maps.Values(found.Of(variables, name)))
 	}
 	for i, value := range values {
 		if secret := futago.Secret(value); secret.Sealed() {
