@@ -57,13 +57,13 @@ func (r *Record) Listed(running bool) UnfinishedWork {
 	return w
 }
 
-// shownInputs masks the secrets that a job or trigger has passed to a variable of another type.
+// shownInputs masks the record's secrets, also those that a job or trigger has passed to a variable of another type.
 func (r *Record) shownInputs() map[string]string {
 	shown := map[string]string{}
 	maps.Copy(shown, r.Found)
 	maps.Copy(shown, r.Inputs)
 	for name, value := range shown {
-		if futago.Secret(value).Sealed() {
+		if futago.Secret(value).Sealed() || slices.Contains(r.secrets, name) {
 			shown[name] = futago.Masked
 		} else {
 			shown[name] = credential.MaskSealed(value)

@@ -172,6 +172,8 @@ type Record struct {
 	owesUnknown bool
 	// accepted is set by [Record.Accept], for one request.
 	accepted acceptance
+	// secrets is set by [Record.HideSecrets], until the record is read again.
+	secrets []string
 }
 
 // Alerts is what has been notified of a record. Only the task that raises the alerts uses it.

@@ -37,6 +37,7 @@ func (w *watch) loadRecords(ctx context.Context) error {
 	w.records = records{active: map[string]*work.Record{}, checked: map[futago.JobID]uint64{}}
 	for i := range list {
 		w.active[list[i].ID] = &list[i]
+		err = cmp.Or(err, w.ledger().HideSecrets(ctx, &list[i]))
 	}
 	return err
 }
@@ -156,7 +157,7 @@ func (r *round) update(ctx context.Context, x *work.Record, s *session, change f
 		}
 	}
 	if err == nil {
-		err = r.weigh(ctx, x)
+		err = cmp.Or(r.weigh(ctx, x), r.ledger().HideSecrets(ctx, x))
 	}
 	if err != nil {
 		return err

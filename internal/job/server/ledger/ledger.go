@@ -205,7 +205,7 @@ func (l Ledger) Load(ctx context.Context, unit futago.JobID, day, id string) (*E
 	for i := 0; i < len(others) && len(e.Nested) > 0; i++ { // they may now settle what follows the nested work
 		e.Add(others[i])
 	}
-	return e, cmp.Or(err, l.Weigh(ctx, e.Record), l.waive(ctx, e.Record))
+	return e, cmp.Or(err, l.Weigh(ctx, e.Record), l.waive(ctx, e.Record), l.HideSecrets(ctx, e.Record))
 }
 
 func (e *Entry) add(s *batch.Session, id string, whole *futago.SessionJob) {
@@ -327,7 +327,7 @@ func (l Ledger) Unfinished(ctx context.Context, unit futago.JobID) ([]*Entry, er
 	for _, e := range list {
 		records = append(records, e.Record)
 	}
-	err = cmp.Or(l.Weigh(ctx, records...), l.waive(ctx, records...))
+	err = cmp.Or(l.Weigh(ctx, records...), l.waive(ctx, records...), l.HideSecrets(ctx, records...))
 	list = slices.DeleteFunc(list, func(e *Entry) bool {
 		undecided := slices.ContainsFunc(e.Jobs, func(j work.JobRecord) bool { return j.Pending && j.State == work.Unknown })
 		return !e.Unfinished() && !undecided

@@ -93,6 +93,9 @@ func (l Ledger) withStuck(ctx context.Context, list []work.UnfinishedWork) ([]wo
 		if i < 0 {
 			r := work.New(&s.Start)
 			r.Add(s)
+			if err := l.HideSecrets(ctx, r); err != nil {
+				return nil, err
+			}
 			i = len(list)
 			list = append(list, r.Listed(true))
 		}
