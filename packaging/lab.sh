@@ -24,7 +24,7 @@ fi
 # feed HOST SCRIPT runs a script as root there, with this standard input. on gives it none.
 feed() {
 	local script # encoded, so that no shell on the way interprets it
-	script=$(printf '%s\n' "$(declare -f await)" "$2" | base64 | tr -d '\n')
+	script=$(printf '%s\n' "$(declare -f await need_address)" "$2" | base64 | tr -d '\n')
 	vagrant ssh --no-tty "$1" --command "sudo bash -euc \"\$(echo $script | base64 -d)\""
 }
 on() { feed "$@" </dev/null; }
@@ -41,6 +41,16 @@ await() {
 	done
 	echo "timed out: $*" >&2
 	"$@" # it reports why
+}
+
+# need_address ADDRESS runs in a machine, and returns once that has the address. Vagrant restarts
+# systemd-networkd to assign it, and does not check the result.
+need_address() {
+	ip -brief address | grep -qF " $1/" && return
+	echo "$(uname -n) lacks $1, so systemd-networkd is restarted. Before that:" >&2
+	{ ip -brief address && journalctl --unit systemd-networkd --lines 20 --no-pager; } >&2
+	systemctl try-restart systemd-networkd
+	await sh -c "ip -brief address | grep -F ' $1/'" >/dev/null
 }
 
 # program ARCH builds Futago for Linux and prints its path. FUTAGO_BIN replaces this host's build.
@@ -85,7 +95,7 @@ host_invitation() {
 setup() { # HOST, and the arguments of futago setup
 	local last=10
 	[ "$1" = a ] || last=11
-	feed "$1" "futago setup $2 --address $network.$last --floating $floating/24 --profile vm >/dev/null"
+	feed "$1" "need_address $network.$last; futago setup $2 --address $network.$last --floating $floating/24 --profile vm >/dev/null"
 }
 
 create() {
@@ -94,7 +104,7 @@ create() {
 	case $vote in
 	vm)
 		prepare witness >/dev/null
-		invitation=$(on witness "futago setup witness --name lab --address $network.5 2>/dev/null")
+		invitation=$(on witness "need_address $network.5; futago setup witness --name lab --address $network.5 2>/dev/null")
 		;;
 	host) invitation=$(host_invitation) || remove_witness ;;
 	isolation) ;;
