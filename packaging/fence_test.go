@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+	"time"
 )
 
 // fencedPair defines two libvirt machines that form the cluster from a seed and from OVF properties,
@@ -15,6 +16,7 @@ const fencedPair = ovfDisc + `
 	ssh-keygen -q -t ed25519 -N '' -f key
 	mkdir -p /run/sshd
 	/usr/sbin/sshd -f /dev/null -h "$DIR/key" -o ListenAddress=192.168.56.1 -o AuthorizedKeysFile="$DIR/key.pub" -o StrictModes=no -o UsePAM=yes -o PidFile="$DIR/sshd.pid"
+	features=$(printf "<feature name='%s'/>" ssse3 sse4.1 sse4.2 popcnt aes pclmuldq rdrand) # as in emulatedCPU
 	n=10 pair=$(openssl rand -hex 32)
 	declare -A setup=([a]='create --name plant1 --fence --admin-password-file /run/admin' [b]='join --pair-with 192.168.56.10')
 	for host in a b; do
@@ -35,7 +37,8 @@ X
 		esac
 		qemu-img create -q -f qcow2 -F qcow2 -b "$IMAGE" $host.qcow2
 		cat >$host.xml <<X
-<domain type='qemu'><name>futago-$host</name><memory unit='GiB'>1</memory><os><type>hvm</type></os><features><acpi/></features><devices>
+<domain type='qemu'><name>futago-$host</name><memory unit='GiB'>1</memory><os><type>hvm</type></os><features><acpi/></features>
+<cpu><model>qemu64</model><feature policy='disable' name='svm'/>$features</cpu><devices>
 <disk type='file'><driver type='qcow2'/><source file='$DIR/$host.qcow2'/><target dev='vda'/></disk>
 <disk type='file' device='cdrom'><source file='$DIR/$host.iso'/><target dev='hdc'/></disk>
 <interface type='bridge'><source bridge='br1'/><target dev='fence-$host'/><model type='virtio'/></interface>
@@ -53,8 +56,10 @@ func TestApplianceFence(t *testing.T) {
 	const admin = "admin:" + adminPassword
 	on := map[string]string{"a": sshTo(dir, "192.168.56.10"), "b": sshTo(dir, "192.168.56.11")}
 	t.Cleanup(func() {
-		out, _ := exec.CommandContext(context.Background(), "sh", "-c", "timeout 60 "+on["a"]+`"futago fence; tail /var/log/cloud-init-output.log"; virsh destroy futago-a; virsh destroy futago-b
-			kill $(cat "$0"/*.pid) $(cat /run/libvirtd.pid); ip link delete br1; umount --lazy `+libvirtDirs, dir).CombinedOutput() // the namespaces end anyway
+		cleanup := exec.CommandContext(context.Background(), "sh", "-c", "timeout 60 "+on["a"]+`"futago fence; tail /var/log/cloud-init-output.log"; virsh destroy futago-a; virsh destroy futago-b
+			kill $(cat "$0"/*.pid) $(cat /run/libvirtd.pid); ip link delete br1; umount --lazy `+libvirtDirs, dir)
+		cleanup.WaitDelay = time.Second    // the shared SSH login keeps the output of a command that has timed out
+		out, _ := cleanup.CombinedOutput() // the namespaces end anyway
 		t.Logf("%s", out)
 	})
 	shell(t, privateLibvirt+fencedPair, "IMAGE="+image, "DIR="+dir, "PASSWORD="+adminPassword, "FLOATING="+floating)
