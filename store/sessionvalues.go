@@ -24,24 +24,25 @@ func (s *Store) SessionStart(ctx context.Context, id string) (start futago.JobSe
 	return start, found, err
 }
 
-// SessionStartsBefore is [Store.SessionStart] for those of some sessions that began before a cluster version.
-func (s *Store) SessionStartsBefore(ctx context.Context, v clusterversion.Version, ids []string) (starts []futago.JobSession, err error) {
+// SessionStartsBefore visits those of some sessions that began before a cluster version. It holds
+// one at a time, because each has its whole unit. A read that is repeated visits them again.
+func (s *Store) SessionStartsBefore(ctx context.Context, v clusterversion.Version, ids []string, visit func(*futago.JobSession)) error {
 	const query = "SELECT " + wholeSession + ` FROM sessions s WHERE s.id IN (SELECT value FROM json_each(?))
 		AND coalesce(CAST(s.doc AS TEXT) ->> 'cluster_version', 0) < ?`
 	wanted, _ := json.Marshal(ids) // strings always encode
-	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
-		starts = nil
+	return s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
 		return c.Query(ctx, func(row litedb.Row) error {
 			r, err := readSession(c.Path(), row, true)
 			if err != nil {
 				return err
 			}
 			start, err := r.start(c.Path())
-			starts = append(starts, start)
+			if err == nil {
+				visit(&start)
+			}
 			return err
 		}, query, string(wanted), int64(v))
 	})
-	return starts, err
 }
 
 // FoundValues returns the values in the results of a job's newest runs, including those that a later

@@ -152,6 +152,6 @@ func (s Service) Session(ctx context.Context, id string) (d futago.SessionDetail
 		return d, err
 	}
 	head := v.Start.Head(v.Number)
-	head.Given = runsecrets.UnsealedOf(v.Start).Values(id, head.Given)
+	head.Given = runsecrets.UnsealedOf(&v.Start).Values(id, head.Given)
 	return futago.SessionDetail{SessionStart: head, Whole: engine.Tree(s.Env.Now(), v.Start, v.Jobs, v.Runs)}, nil
 }

@@ -19,19 +19,21 @@ func UnsealedIn[T any](ctx context.Context, f Finder, items []T, session func(*T
 	for i := range items {
 		ids[i] = session(&items[i])
 	}
-	starts, err := f.Store.SessionStartsBefore(ctx, clusterversion.V9, ids)
-	return UnsealedOf(starts...), err
+	found := Unsealed{bySession: map[string]*runoutput.Masker{}}
+	return found, f.Store.SessionStartsBefore(ctx, clusterversion.V9, ids, found.add)
 }
 
-// UnsealedOf returns the unsealed secrets of some sessions.
-func UnsealedOf(starts ...futago.JobSession) Unsealed {
+// UnsealedOf returns the unsealed secrets of one session.
+func UnsealedOf(start *futago.JobSession) Unsealed {
 	found := Unsealed{bySession: map[string]*runoutput.Masker{}}
-	for i := range starts {
-		if values := secretvar.Unsealed(&starts[i]); len(values) > 0 {
-			found.bySession[starts[i].ID] = runoutput.NewMasker(values)
-		}
-	}
+	found.add(start)
 	return found
+}
+
+func (u Unsealed) add(start *futago.JobSession) {
+	if values := secretvar.Unsealed(start); len(values) > 0 {
+		u.bySession[start.ID] = runoutput.NewMasker(values)
+	}
 }
 
 // Text returns a text with a session's secrets masked.
