@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
@@ -24,25 +23,19 @@ func (s *Store) SessionStart(ctx context.Context, id string) (start futago.JobSe
 	return start, found, err
 }
 
-// SessionStartsBefore visits those of some sessions that began before a cluster version. It holds
-// one at a time, because each has its whole unit. A read that is repeated visits them again.
-func (s *Store) SessionStartsBefore(ctx context.Context, v clusterversion.Version, ids []string, visit func(*futago.JobSession)) error {
-	const query = "SELECT " + wholeSession + ` FROM sessions s WHERE s.id IN (SELECT value FROM json_each(?))
-		AND coalesce(CAST(s.doc AS TEXT) ->> 'cluster_version', 0) < ?`
+// SessionsWithEarlierValues returns those of some sessions for which [futago.JobSession.HasEarlierValues] holds. It decodes none.
+func (s *Store) SessionsWithEarlierValues(ctx context.Context, ids []string) (selected []string, err error) {
+	const query = `SELECT id FROM (SELECT id, CAST(doc AS TEXT) AS start FROM sessions WHERE id IN (SELECT value FROM json_each(?)))
+		WHERE start ->> 'safe_defaults' IS NULL OR start ->> 'job' IS NOT NULL OR start ->> '$.work.continues'`
 	wanted, _ := json.Marshal(ids) // strings always encode
-	return s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		selected = nil
 		return c.Query(ctx, func(row litedb.Row) error {
-			r, err := readSession(c.Path(), row, true)
-			if err != nil {
-				return err
-			}
-			start, err := r.start(c.Path())
-			if err == nil {
-				visit(&start)
-			}
-			return err
-		}, query, string(wanted), int64(v))
+			selected = append(selected, row.Text(0))
+			return nil
+		}, query, string(wanted))
 	})
+	return selected, err
 }
 
 // FoundValues returns the values in the results of a job's newest runs, including those that a later

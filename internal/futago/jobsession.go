@@ -367,6 +367,12 @@ func (s *JobSession) Head(number uint64) SessionStart {
 	return head
 }
 
+// HasEarlierValues reports whether the session may have variables that a release before 0.9.0 has left unsealed.
+// A repair takes those over from earlier attempts, and so does a start of a part of the unit.
+func (s *JobSession) HasEarlierValues() bool {
+	return !s.SafeDefaults || s.Job != "" || s.Work != nil && s.Work.Continues
+}
+
 // Due returns when the session should have started.
 func (s *JobSession) Due() time.Time {
 	if s.Trigger.Due.IsZero() {

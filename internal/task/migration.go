@@ -16,6 +16,9 @@ type Migration struct {
 	// Version is the cluster version that the step waits for. A step of [clusterversion.Floor] runs before
 	// the other leader tasks, and writes only what that release reads. A later one runs beside them.
 	Version clusterversion.Version
+	// Until, if set, is the cluster version from which the step counts as done. Below it, a leader of the
+	// last release may write the earlier form again, so each new leader repeats the step.
+	Until clusterversion.Version
 	// Run commits the conversion, in as many batches as it needs. It starts again after a conflict,
 	// a crash or a change of leader, so it must leave alone what it has converted.
 	Run func(context.Context, Migrating) error

@@ -23,10 +23,13 @@ variables:
   - {name: DB_PASSWORD, value: hush-default}
   - {name: API_TOKEN, ask: "Token?"}
   - {name: DB, ask: "Database?"}
+  - {name: LOGIN_TOKEN, job: login, pattern: 'got (\S+)'}
 jobs:
-  - {id: print, on: db1, run: {command: 'echo "$A {{API_TOKEN}} {{DB}}"', env: {A: "{{DB_PASSWORD}}"}}}
+  - {id: login, on: db1, run: {command: 'echo got hu""sh-found'}}
+  - {id: print, on: db1, when: {job: login}, run: {command: 'echo "$A {{API_TOKEN}} {{DB}}"', env: {A: "{{DB_PASSWORD}}"}}}
   - {id: script, on: db1, when: {job: print}, run: {script: 'echo {{DB_PASSWORD}}'}}
-  - {id: post, on: db1, when: {job: script}, http: {url: "http://127.0.0.1:1/", method: PUT, body: "{{API_TOKEN}}", headers: {X-Of: "{{DB_PASSWORD}}"}}}
+  - {id: post, on: db1, when: {job: script}, http: {url: "http://127.0.0.1:1/{{API_TOKEN}}", method: PUT, body: "{{API_TOKEN}}", headers: {X-Of: "{{DB_PASSWORD}}"}}}
+  - {id: load, on: db1, when: {job: script}, run: {command: 'echo {{DB_PASSWORD}} {{API_TOKEN}} {{LOGIN_TOKEN}}; false'}}
 `
 
 // newSiteWithAgent returns a site whose node db1 has an agent.
@@ -39,12 +42,61 @@ func newSiteWithAgent(t *testing.T, old string) *site {
 	return s
 }
 
+// requireNoSecrets reads all that a viewer can of jobs. The lists must still show the input that is no secret.
+func requireNoSecrets(t *testing.T, s *site) {
+	t.Helper()
+	c := s.client("a")
+	read := func(path string, query url.Values, into any) string {
+		var reply json.RawMessage
+		s.must(c.Get(t.Context(), "/api/v1/"+path, query, &reply))
+		s.must(json.Unmarshal(reply, into))
+		if strings.Contains(string(reply), "hush") {
+			t.Errorf("%s shows %s", path, reply)
+		}
+		return string(reply)
+	}
+	var open, resolved alert.Page
+	var runs futago.RunPage
+	var sessions futago.SessionPage
+	for path, into := range map[string]any{"alerts": &open, "runs": &runs, "sessions": &sessions, "work": new(any)} {
+		if reply := read(path, nil, into); !strings.Contains(reply, "shop-db") {
+			t.Errorf("%s lacks the database: %s", path, reply)
+		}
+	}
+	read("alerts", url.Values{"resolved": {"true"}}, &resolved)
+	read("events", nil, new(any))
+	read("timeline", nil, new(any))
+	read("audit", nil, new(any))
+	for _, a := range append(open.Alerts, resolved.Alerts...) {
+		read(fmt.Sprint("alerts/", a.ID), nil, new(any))
+	}
+	for _, h := range sessions.Sessions {
+		read("sessions/"+h.ID, nil, new(any))
+	}
+	for _, run := range runs.Runs {
+		var shown futago.Run
+		read("runs/"+run.Name, nil, &shown)
+		if shown.Result == nil {
+			continue
+		}
+		output := string(shown.Result.Stdout.Tail)
+		if strings.Contains(output, "hush") || run.Batch.Order.Job == "print" && !strings.HasSuffix(output, "* shop-db\n") {
+			t.Errorf("%s shows the output %q", run.Name, output)
+		}
+	}
+}
+
 func TestEarlierSessionsShowNoSecretVariables(t *testing.T) {
 	tier.Lab(t)
 	old, current := binaries(t, release.Latest, "")
 	s := newSiteWithAgent(t, old)
 	s.write("dump.yaml", unitOfEarlierSession)
 	s.run(old, "job set dump.yaml --dir a")
+	s.run(old, "job run dump --set API_TOKEN=hush-waived --set DB=shop-db --dir a")
+	s.until("API_TOKEN=hush-waived", old, "alerts --dir a")
+	s.until("failed", old, "sessions --dir a")
+	s.run(old, "job waive dump --comment moot --dir a")
+	s.until("API_TOKEN=hush-waived", old, "alerts --resolved --dir a")
 	s.run(old, "job run dump --set API_TOKEN=hush-given --set DB=shop-db --dir a")
 	s.until("API_TOKEN=hush-given", old, "alerts --dir a")
 	s.run(old, "run db1 --dir a -- true --password=hush-typed")
@@ -52,55 +104,63 @@ func TestEarlierSessionsShowNoSecretVariables(t *testing.T) {
 	s.must(s.upgradeFirst(current))
 	s.restart("a", current)
 	s.await("a", raised)
+	s.until("API_TOKEN=********, DB=shop-db", current, "alerts --resolved --dir a")
+	requireNoSecrets(t, s)
 
-	c := s.client("a")
-	var page struct{ Alerts []alert.Alert }
-	s.must(c.Get(t.Context(), "/api/v1/alerts", url.Values{"name": {"job-failed"}}, &page))
-	failed := page.Alerts
-	var runs futago.RunPage
-	s.must(c.Get(t.Context(), "/api/v1/runs", nil, &runs))
-	if len(runs.Runs) != 4 || len(failed) != 1 {
-		t.Fatalf("the site has %d runs, and %d alerts of jobs", len(runs.Runs), len(failed))
-	}
-	session := failed[0].Session
-	for _, path := range []string{"runs", "sessions", "sessions/" + session, "work"} {
-		var reply json.RawMessage
-		s.must(c.Get(t.Context(), "/api/v1/"+path, nil, &reply))
-		if strings.Contains(string(reply), "hush") || !strings.Contains(string(reply), "shop-db") {
-			t.Errorf("%s shows %s", path, reply)
-		}
-	}
-	for _, run := range runs.Runs {
-		var shown futago.Run
-		s.must(c.Get(t.Context(), "/api/v1/runs/"+run.Name, nil, &shown))
-		order, err := json.Marshal(shown.Batch.Order)
-		s.must(err)
-		output := string(shown.Result.Stdout.Tail)
-		if strings.Contains(string(order)+output, "hush") {
-			t.Errorf("%s shows the order %s, and the output %q", run.Name, order, output)
-		}
-		const want = "************ ******** shop-db\n" // the agent has masked the second, by its name in the environment
-		if run.Batch.Order.Job == "print" && output != want {
-			t.Errorf("the output is %q, want %q", output, want)
-		}
-	}
-	audit := s.run(current, "audit -o json --dir a")
-	if strings.Contains(audit, "hush") || !strings.Contains(audit, "--password=********") {
-		t.Errorf("the audit trail is %s", audit)
+	// Both kinds of repair take values over from the earlier session.
+	for _, flag := range []string{"--as-was", ""} {
+		s.run(current, "job retry dump --dir a "+flag)
+		s.eventually(func() error {
+			if list := s.run(current, "sessions --dir a"); strings.Contains(list, "running") {
+				return errors.New(list)
+			}
+			return nil
+		})
+		requireNoSecrets(t, s)
 	}
 
-	s.run(current, "job accept dump post --wait --dir a")
+	s.run(current, "job accept dump post load --wait --dir a")
 	s.eventually(func() error {
-		var ended alert.Alert
-		if err := c.Get(t.Context(), fmt.Sprint("/api/v1/alerts/", failed[0].ID), nil, &ended); err != nil {
-			return err
+		if list := s.run(current, "alerts --name job-failed --dir a"); strings.Contains(list, "dump") {
+			return errors.New(list)
 		}
-		if ended.Open() {
-			return errors.New("the alert is open")
-		}
-		last := ended.History[len(ended.History)-1].Text
-		if !strings.Contains(last, "API_TOKEN=********, DB=shop-db") {
-			t.Errorf("the alert has ended with %s", last)
+		return nil
+	})
+	if ended := s.run(current, "alerts --resolved -o json --dir a"); strings.Contains(ended, "hush") {
+		t.Errorf("the alerts have ended with %s", ended)
+	}
+}
+
+// unitWithCleanUp has a job that 0.8.0 runs after a failure, with a value of the failed job.
+const unitWithCleanUp = `
+id: tidy
+variables: [{name: TMP, job: work, pattern: 'tmp=(\S+)'}]
+jobs:
+  - {id: work, on: db1, run: {command: 'echo tmp=/x; false'}}
+  - {id: clean, on: db1, run: {command: 'echo cleaning {{TMP}}'}}
+`
+
+func TestStatusNamesJobThatNowNeedsItsFinder(t *testing.T) {
+	tier.Lab(t)
+	old, current := binaries(t, release.Latest, "")
+	s := newSite(t, old)
+	s.run(old, "node set db1 --platform linux --address 127.0.0.1 --dir a")
+	s.write("tidy.yaml", unitWithCleanUp)
+	s.run(old, "job set tidy.yaml --dir a")
+
+	s.must(s.upgradeFirst(current))
+	s.restart("a", current)
+	s.await("a", raised)
+	const finding = "job clean uses the output of job work"
+	s.until(finding, current, "status --dir a")
+
+	s.write("new.yaml", strings.Replace(unitWithCleanUp, "id: tidy", "id: new", 1))
+	s.run(current, "job set new.yaml --dir a")
+	s.write("tidy.yaml", strings.Replace(unitWithCleanUp, "id: clean,", "id: clean, when: {job: work, ended: any},", 1))
+	s.run(current, "job set tidy.yaml --dir a")
+	s.eventually(func() error {
+		if status := s.run(current, "status --dir a"); strings.Contains(status, finding) {
+			return errors.New(status)
 		}
 		return nil
 	})

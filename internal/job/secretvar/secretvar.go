@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/run/found"
 )
 
 // Declared returns a unit in which each variable without a type is a secret, if it looks like one,
@@ -20,18 +21,30 @@ func Declared(u futago.JobUnit) futago.JobUnit {
 	return u
 }
 
-// Unsealed returns the secrets that a session holds in clear, because it began before their names made them secrets.
-func Unsealed(s *futago.JobSession) (values []string) {
-	for i, v := range Declared(s.Unit).Variables {
-		if v.Type == s.Unit.Variables[i].Type {
+// IsPlain reports whether a unit has a variable, and that is no secret.
+func IsPlain(u *futago.JobUnit, name string) bool {
+	i := slices.IndexFunc(u.Variables, func(v futago.JobVariable) bool { return v.Name == name })
+	return i >= 0 && Declared(*u).Variables[i].Type != futago.JobTypeSecret
+}
+
+// Unsealed returns the values of a unit's secret variables that are in clear: in its defaults, or among some given or found values.
+func Unsealed(u *futago.JobUnit, known ...map[string]string) (values []string) {
+	for _, v := range Declared(*u).Variables {
+		if v.Type != futago.JobTypeSecret {
 			continue
 		}
-		values = append(values, s.Given[v.Name])
 		if v.Value != nil {
 			values = append(values, *v.Value)
 		}
+		for _, variables := range known {
+			for key, value := range variables {
+				if found.Variable(key) == v.Name && !found.IsUnusable(key) {
+					values = append(values, value)
+				}
+			}
+		}
 	}
-	return slices.DeleteFunc(values, futago.IsSetting)
+	return slices.DeleteFunc(values, func(value string) bool { return futago.IsSetting(value) || futago.Secret(value).Sealed() })
 }
 
 // looksSecret reports whether a variable has the name of a credential and is no mere setting, or holds a login.

@@ -2,9 +2,12 @@ package work
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/secretvar"
+	"github.com/futago/futago/internal/run/found"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // LooksSecret returns the names of the record's inputs and found values that look like credentials.
@@ -23,9 +26,26 @@ func (r *Record) LooksSecret() (names []string) {
 // HideSecrets masks the values that are secrets in the unit as it is now, wherever the record is shown.
 // A variable that the unit no longer has stays masked.
 func (r *Record) HideSecrets(u *futago.JobUnit) {
-	variables := secretvar.Declared(*u).Variables
 	r.secrets = slices.DeleteFunc(r.LooksSecret(), func(name string) bool {
-		isPlain := func(v futago.JobVariable) bool { return v.Name == name && v.Type != futago.JobTypeSecret }
-		return slices.Contains(r.Uses, name) || slices.ContainsFunc(variables, isPlain)
+		return slices.Contains(r.Uses, name) || secretvar.IsPlain(u, found.Variable(name))
 	})
+}
+
+// inputStart matches the name of an input in [UnfinishedWork.InputText].
+var inputStart = lazy.MustCompile(`(?:^|, )([\w.@-]+)=`)
+
+// SecretsInInputText returns the values that [Record.HideSecrets] would mask, from the list of inputs in an alert of a release up to 0.8.0.
+func SecretsInInputText(u *futago.JobUnit, text string) (values []string) {
+	r := Record{Inputs: map[string]string{}}
+	for _, m := range slices.Backward(inputStart().FindAllStringSubmatchIndex(text, -1)) {
+		r.Inputs[text[m[2]:m[3]]] = strings.TrimSuffix(text[m[1]:], "…")
+		text = text[:m[0]]
+	}
+	r.HideSecrets(u)
+	for _, name := range r.secrets {
+		if value := r.Inputs[name]; value != futago.Masked && !futago.IsSetting(value) {
+			values = append(values, value)
+		}
+	}
+	return values
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"reflect"
+	"slices"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
@@ -74,7 +75,7 @@ func (e examiner) examine(ctx context.Context, k resource.Kind, d record.Doc) (f
 	case *templates.Template:
 		mistakes = faultsOf(templates.Templates, object)
 	case *futago.JobUnit:
-		mistakes = jobtext.Mistakes(object, jobtext.LacksShell(e.nodes))
+		mistakes, err = e.examineUnit(ctx, object)
 	case *futago.Trigger:
 		mistakes, f.unfit, err = e.examineTrigger(ctx, object)
 	}
@@ -93,6 +94,21 @@ func faultsOf[T any](k *resource.Declaration[T], object *T) (facts []*futago.Fac
 		facts = append(facts, fact.Sentence(fault))
 	}
 	return facts
+}
+
+// examineUnit also names the jobs whose course the upgrade to 0.9.0 has changed, until their conditions confirm one.
+func (e examiner) examineUnit(ctx context.Context, u *futago.JobUnit) ([]*futago.Fact, error) {
+	mistakes := jobtext.Mistakes(u, jobtext.LacksShell(e.nodes))
+	earlier, found, err := jobtext.EarlierUses.Get(ctx, e.replica.Records(), string(u.ID))
+	if !found || err != nil {
+		return mistakes, err
+	}
+	for _, use := range jobtext.ImpliedUses(u) {
+		if slices.Contains(earlier, use) {
+			mistakes = append(mistakes, jobfact.NowNeedsFinder.New(use.Job, use.Finder))
+		}
+	}
+	return mistakes, nil
 }
 
 func (e examiner) examineTrigger(ctx context.Context, t *futago.Trigger) (mistakes []*futago.Fact, link *resource.Link, _ error) {

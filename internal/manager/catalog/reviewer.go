@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/futago"
+	"github.com/futago/futago/internal/job/jobtext"
 	"github.com/futago/futago/internal/node"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -41,7 +42,7 @@ func watchReview() *task.View[*review] {
 			return nil, err
 		}
 		return out, nil
-	}, configuration, v.calendars, task.Class(earlierTemplates))
+	}, configuration, v.calendars, task.Class(earlierTemplates), task.Class(jobtext.EarlierUses))
 }
 
 // reviewer keeps the findings of all objects. After a change it examines the changed objects, those that
@@ -53,6 +54,8 @@ type reviewer struct {
 	// judged has the calendars under which all triggers were examined, at judgedAt.
 	judged   *task.Calendars
 	judgedAt time.Time
+	// usesRevision is that of [jobtext.EarlierUses] when all units were examined.
+	usesRevision uint64
 	// changedUnits are those whose triggers have yet to be examined.
 	changedUnits []string
 }
@@ -79,6 +82,10 @@ func (v *reviewer) update(ctx context.Context, r *task.Replica) error {
 	if calendars != v.judged || time.Since(v.judgedAt) > reviewLife {
 		v.judged, v.judgedAt = calendars, time.Now()
 		delete(v.cursors, kinds.Triggers)
+	}
+	if revision := r.Machine.Revision(string(jobtext.EarlierUses)); revision != v.usesRevision {
+		v.usesRevision = revision
+		delete(v.cursors, kinds.JobUnits)
 	}
 	examine := func(k resource.Kind, d record.Doc) error {
 		f, err := e.examine(ctx, k, d)

@@ -127,7 +127,7 @@ func (m Runner) attempt(ctx context.Context, r *task.Replica, step task.Migratio
 		return err
 	}
 	err = m.persist(ctx, func() error { return step.Run(ctx, task.Migrating{Env: m.Env, Replica: r, Keys: m.Keys}) })
-	if err != nil {
+	if err != nil || r.Machine.Version() < step.Until {
 		return err
 	}
 	return m.persist(ctx, func() error { return markDone(ctx, log, step.Name) })

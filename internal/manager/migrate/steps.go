@@ -25,6 +25,7 @@ var Steps = []task.Migration{
 	task.SplitReportCursor,
 	jobalerts.RecordUnitAlerts,
 	jobalerts.RecordLateJobs,
+	jobalerts.MaskLiveAlerts,
 	triggerrunner.ForgetBacklogs,
 
 	// Cluster version 9.
@@ -36,4 +37,5 @@ var Steps = []task.Migration{
 	catalog.UpgradeChecks,
 	catalog.UpgradePacks,
 	catalog.SplitUses,
+	jobalerts.MaskResolvedAlerts,
 }

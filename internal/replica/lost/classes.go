@@ -58,7 +58,7 @@ var Classes = []Declaration{
 		"settings", "node", "scope", "node or scope", "calendar", "tzdata", "site", "credential", "directory", "oidc provider", "certificate", "endpoint",
 		"retention policy", "backup schedule", "monitor", "monitor use", "monitor template", "discovery", "dashboard", "display", "job queue", "job unit", "job",
 		"trigger", "group", "pair", "channel", "route", "silence", "dependency", "mib", "device profile", "event rule", "guest", "destination",
-		"migration", "template origins", "template version", "upgraded monitor", "dismissed offers", "log alert start",
+		"migration", "template origins", "template version", "earlier output uses", "upgraded monitor", "dismissed offers", "log alert start",
 	}},
 	{Undone, "Operators' requests.", []string{"maintenance", "trigger pause", "drain", "safe mode", "work waiver", "event note", "alert request", "alert closing"}},
 

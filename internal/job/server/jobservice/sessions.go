@@ -106,12 +106,8 @@ func (s Service) Sessions(ctx context.Context, q futago.SessionQuery) (futago.Se
 	if err != nil {
 		return page, err
 	}
-	unsealed, err := runsecrets.UnsealedIn(ctx, runsecrets.Finder{Replica: replica}, page.Sessions, func(h *futago.SessionHead) string { return h.ID })
-	if err != nil {
+	if err := maskHeads(ctx, replica, page.Sessions); err != nil {
 		return futago.SessionPage{}, err
-	}
-	for i := range page.Sessions {
-		page.Sessions[i].Given = unsealed.Values(page.Sessions[i].ID, page.Sessions[i].Given)
 	}
 	for i := range page.Sessions {
 		if page.Sessions[i].AwaitsAgent, err = s.awaitsAgent(ctx, replica, &page.Sessions[i]); err != nil {
@@ -151,7 +147,12 @@ func (s Service) Session(ctx context.Context, id string) (d futago.SessionDetail
 	if err := s.maskRuns(ctx, v.Runs); err != nil {
 		return d, err
 	}
-	head := v.Start.Head(v.Number)
-	head.Given = runsecrets.UnsealedOf(&v.Start).Values(id, head.Given)
-	return futago.SessionDetail{SessionStart: head, Whole: engine.Tree(s.Env.Now(), v.Start, v.Jobs, v.Runs)}, nil
+	unsealed, err := runsecrets.Finder{Replica: replica}.Unsealed(ctx, id)
+	if err != nil {
+		return d, err
+	}
+	d = futago.SessionDetail{SessionStart: v.Start.Head(v.Number), Whole: engine.Tree(s.Env.Now(), v.Start, v.Jobs, v.Runs)}
+	d.Given = unsealed.Values(id, d.Given)
+	maskTree(unsealed, id, &d.Whole)
+	return d, nil
 }

@@ -36,6 +36,9 @@ func keepCourse(ctx context.Context, m task.Migrating) error {
 	if err := cmp.Or(errUnits, errTriggers); err != nil {
 		return err
 	}
+	if err := noteImpliedUses(ctx, m, units); err != nil {
+		return err
+	}
 	given := givenValues(units, triggers)
 	for _, u := range units {
 		past, err := pastValues(ctx, m.Replica, &u)
@@ -55,6 +58,19 @@ func keepCourse(ctx context.Context, m task.Migrating) error {
 		}
 	}
 	return nil
+}
+
+// noteImpliedUses stores which jobs no longer run after another's failure, so that the status can name them.
+func noteImpliedUses(ctx context.Context, m task.Migrating, units []futago.JobUnit) error {
+	return m.Rewrite(ctx, "migration", func(context.Context, record.Reader) (_ []record.Doc, err error) {
+		var b record.Batch
+		for i := range units {
+			if uses := jobtext.ImpliedUses(&units[i]); uses != nil {
+				err = cmp.Or(err, jobtext.EarlierUses.Put(&b, string(units[i].ID), uses))
+			}
+		}
+		return b.Writes, err
+	})
 }
 
 // givenValues returns the variables that triggers and jobs give, by the unit that they start.

@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/futago"
-	"github.com/futago/futago/internal/job/secretvar"
 	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/site/kinds"
@@ -86,11 +85,14 @@ func (f Finder) Values(ctx context.Context, run *futago.Run) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	values := runlog.UnsealedOf(&run.Batch.Order)
+	values, err := f.unsealed(ctx, sessions)
+	if err != nil {
+		return nil, err
+	}
+	values = append(values, runlog.UnsealedOf(&run.Batch.Order)...)
 	for i := range sessions {
 		start := &sessions[i]
 		holders = append(holders, start)
-		values = append(values, secretvar.Unsealed(start)...)
 		for _, job := range finders(&start.Unit) {
 			found, err := f.Store.FoundValues(ctx, start.ID, job, run.Facility, maxFinders)
 			if err != nil {

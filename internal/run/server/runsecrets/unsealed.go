@@ -2,38 +2,111 @@ package runsecrets
 
 import (
 	"context"
+	"encoding/json"
 	"maps"
+	"slices"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/secretvar"
-	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
+	"github.com/futago/futago/internal/text/credential"
 )
 
-// Unsealed masks the secret variables that sessions from before cluster version 9 hold in clear.
+// Unsealed masks the secret variables that a release before 0.9.0 has left in sessions in clear.
 type Unsealed struct{ bySession map[string]*runoutput.Masker }
 
-// UnsealedIn finds the unsealed secrets of the sessions that some items belong to.
-func UnsealedIn[T any](ctx context.Context, f Finder, items []T, session func(*T) string) (Unsealed, error) {
-	ids := make([]string, len(items))
-	for i := range items {
-		ids[i] = session(&items[i])
-	}
-	found := Unsealed{bySession: map[string]*runoutput.Masker{}}
-	return found, f.Store.SessionStartsBefore(ctx, clusterversion.V9, ids, found.add)
+// Unsealed finds those of some sessions, and of all that have the same root.
+func (f Finder) Unsealed(ctx context.Context, sessions ...string) (Unsealed, error) {
+	u := Unsealed{bySession: map[string]*runoutput.Masker{}}
+	return u, f.eachUnsealed(ctx, sessions, func(family []futago.JobSession, values []string) {
+		masker := runoutput.NewMasker(values)
+		for i := range family {
+			u.bySession[family[i].ID] = masker
+		}
+	})
 }
 
-// UnsealedOf returns the unsealed secrets of one session.
-func UnsealedOf(start *futago.JobSession) Unsealed {
-	found := Unsealed{bySession: map[string]*runoutput.Masker{}}
-	found.add(start)
-	return found
+// UnsealedValues returns the secrets that [Finder.Unsealed] masks.
+func (f Finder) UnsealedValues(ctx context.Context, sessions ...string) (all []string, _ error) {
+	err := f.eachUnsealed(ctx, sessions, func(_ []futago.JobSession, values []string) { all = append(all, values...) })
+	return all, err
 }
 
-func (u Unsealed) add(start *futago.JobSession) {
-	if values := secretvar.Unsealed(start); len(values) > 0 {
-		u.bySession[start.ID] = runoutput.NewMasker(values)
+// eachUnsealed visits the families of some sessions that hold secrets in clear.
+func (f Finder) eachUnsealed(ctx context.Context, sessions []string, visit func(family []futago.JobSession, values []string)) error {
+	earlier, err := f.Store.SessionsWithEarlierValues(ctx, sessions)
+	if err != nil {
+		return err
 	}
+	seen := map[string]bool{}
+	for _, id := range earlier {
+		if seen[id] {
+			continue
+		}
+		family, err := f.family(ctx, id)
+		if err != nil {
+			return err
+		}
+		values, err := f.unsealed(ctx, family)
+		if err != nil {
+			return err
+		}
+		for i := range family {
+			seen[family[i].ID] = true
+		}
+		if len(values) > 0 {
+			visit(family, values)
+		}
+	}
+	return nil
+}
+
+// unsealed returns the secrets that some sessions hold in clear.
+func (f Finder) unsealed(ctx context.Context, sessions []futago.JobSession) (values []string, _ error) {
+	for i := range sessions {
+		start := &sessions[i]
+		if !start.HasEarlierValues() {
+			continue
+		}
+		outputs, err := f.outputs(ctx, start)
+		if err != nil {
+			return nil, err
+		}
+		values = append(values, secretvar.Unsealed(&start.Unit, append(outputs, start.Given)...)...)
+	}
+	slices.Sort(values)
+	return slices.Compact(values), nil
+}
+
+// outputs returns the values that a session has found or taken over, if its unit finds secrets.
+func (f Finder) outputs(ctx context.Context, start *futago.JobSession) (outputs []map[string]string, _ error) {
+	jobs := finders(new(secretvar.Declared(start.Unit)))
+	if len(jobs) == 0 {
+		return nil, nil
+	}
+	stored, err := f.Store.Session(ctx, start.ID)
+	if err != nil && futago.CodeOf(err) != futago.CodeNotFound { // it may have just expired
+		return nil, err
+	}
+	for i := range stored.Runs {
+		outputs = append(outputs, stored.Runs[i].Output)
+	}
+	for _, job := range jobs {
+		attempts, err := f.Store.FoundValues(ctx, start.ID, job, "", maxFinders)
+		if err != nil {
+			return nil, err
+		}
+		outputs = append(outputs, attempts...)
+	}
+	return outputs, nil
+}
+
+// OfUnit returns the secrets of a stored unit: its sealed ones, and the passwords in its variables and commands.
+func (f Finder) OfUnit(u *futago.JobUnit) []string {
+	text, _ := json.Marshal(u) // it was decoded from JSON
+	literal := slices.DeleteFunc(resource.Secrets(u), credential.IsSealed)
+	return slices.Concat(f.open(string(text)), secretvar.Unsealed(u), literal)
 }
 
 // Text returns a text with a session's secrets masked.

@@ -14,8 +14,11 @@ import (
 
 // maskRuns hides the credentials of runs that a client reads.
 func maskRuns(ctx context.Context, replica *task.Replica, runs []futago.Run) error {
-	sessionOf := func(run *futago.Run) string { return run.Batch.Order.Session }
-	unsealed, err := runsecrets.UnsealedIn(ctx, runsecrets.Finder{Replica: replica}, runs, sessionOf)
+	sessions := make([]string, len(runs))
+	for i := range runs {
+		sessions[i] = runs[i].Batch.Order.Session
+	}
+	unsealed, err := runsecrets.Finder{Replica: replica}.Unsealed(ctx, sessions...)
 	if err != nil {
 		return err
 	}
@@ -24,7 +27,8 @@ func maskRuns(ctx context.Context, replica *task.Replica, runs []futago.Run) err
 		maskOrder(&run.Batch.Order, unsealed)
 		for _, result := range []*futago.RunResult{run.Result, run.Evidence} {
 			if result != nil {
-				result.Captured = jobservice.MaskFound(result.Captured)
+				result.Captured = unsealed.Values(sessions[i], jobservice.MaskFound(result.Captured))
+				result.Detail = unsealed.Text(sessions[i], result.Detail)
 			}
 		}
 	}
