@@ -29,7 +29,11 @@ jobs:
   - {id: print, on: db1, when: {job: login}, run: {command: 'echo "$A {{API_TOKEN}} {{DB}}"', env: {A: "{{DB_PASSWORD}}"}}}
   - {id: script, on: db1, when: {job: print}, run: {script: 'echo {{DB_PASSWORD}}'}}
   - {id: post, on: db1, when: {job: script}, http: {url: "http://127.0.0.1:1/{{API_TOKEN}}", method: PUT, body: "{{API_TOKEN}}", headers: {X-Of: "{{DB_PASSWORD}}"}}}
-  - {id: load, on: db1, when: {job: script}, run: {command: 'echo {{DB_PASSWORD}} {{API_TOKEN}} {{LOGIN_TOKEN}}; false'}}
+  - id: load
+    on: db1
+    when: {job: script}
+    repeat: {times: 2, interval: 1s}
+    run: {command: 'echo {{DB_PASSWORD}} {{API_TOKEN}} {{LOGIN_TOKEN}}; false'}
 `
 
 // newSiteWithAgent returns a site whose node db1 has an agent.

@@ -34,7 +34,7 @@ func (r *Record) HideSecrets(u *futago.JobUnit) {
 // inputStart matches the name of an input in [UnfinishedWork.InputText].
 var inputStart = lazy.MustCompile(`(?:^|, )([\w.@-]+)=`)
 
-// SecretsInInputText returns the values that [Record.HideSecrets] would mask, from the list of inputs in an alert of a release up to 0.8.0.
+// SecretsInInputText returns the values that [Record.HideSecrets] would mask, from the list of inputs in a text of a release up to 0.8.0.
 func SecretsInInputText(u *futago.JobUnit, text string) (values []string) {
 	r := Record{Inputs: map[string]string{}}
 	for _, m := range slices.Backward(inputStart().FindAllStringSubmatchIndex(text, -1)) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/manager/serve"
+	"github.com/futago/futago/internal/run/server/runsecrets"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/service"
 	"github.com/futago/futago/internal/task"
@@ -22,7 +23,7 @@ func (s Service) Events(ctx context.Context, q futago.EventQuery) (futago.EventP
 		return page, err
 	}
 	page.Reading = text.Parse(q.Text).Reading()
-	return page, locate(ctx, replica, page.Events)
+	return page, prepare(ctx, replica, page.Events)
 }
 
 func (s Service) Event(ctx context.Context, id uint64) (futago.Event, error) {
@@ -34,8 +35,9 @@ func (s Service) Event(ctx context.Context, id uint64) (futago.Event, error) {
 	if err != nil {
 		return e, err
 	}
-	located := []futago.Event{e}
-	return located[0], locate(ctx, replica, located)
+	shown := []futago.Event{e}
+	err = prepare(ctx, replica, shown)
+	return shown[0], err
 }
 
 func (s Service) Subscribe(ctx context.Context) <-chan struct{} {
@@ -132,8 +134,8 @@ func (s Service) seal(want *futago.IntakeSettings, present futago.IntakeSettings
 	return nil
 }
 
-// locate fills in the facilities of events.
-func locate(ctx context.Context, replica *task.Replica, events []futago.Event) error {
+// prepare fills in the facilities of events that a client reads, and masks the secrets of jobs.
+func prepare(ctx context.Context, replica *task.Replica, events []futago.Event) error {
 	x, err := replica.Repository(ctx)
 	if err != nil {
 		return err
@@ -144,5 +146,5 @@ func locate(ctx context.Context, replica *task.Replica, events []futago.Event) e
 			events[i].Trap.Raw = []byte{} // the API documents a string, never null
 		}
 	}
-	return nil
+	return runsecrets.Finder{Replica: replica}.MaskEvents(ctx, events)
 }

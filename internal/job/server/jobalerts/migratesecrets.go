@@ -2,7 +2,6 @@ package jobalerts
 
 import (
 	"context"
-	"slices"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/futago"
@@ -89,8 +88,7 @@ func (k alertMasking) maskOf(ctx context.Context, a *alert.Alert) (func(string) 
 	if err != nil {
 		return nil, err
 	}
-	sessions := slices.Compact(slices.Sorted(slices.Values(a.Sessions())))
-	values, err := k.finder.UnsealedValues(ctx, sessions...)
+	values, err := k.finder.UnsealedValues(ctx, a.Sessions()...)
 	if err != nil {
 		return nil, err
 	}

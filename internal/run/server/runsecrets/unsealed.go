@@ -35,6 +35,9 @@ func (f Finder) UnsealedValues(ctx context.Context, sessions ...string) (all []s
 
 // eachUnsealed visits the families of some sessions that hold secrets in clear.
 func (f Finder) eachUnsealed(ctx context.Context, sessions []string, visit func(family []futago.JobSession, values []string)) error {
+	if len(sessions) == 0 {
+		return nil
+	}
 	earlier, err := f.Store.SessionsWithEarlierValues(ctx, sessions)
 	if err != nil {
 		return err
