@@ -7,6 +7,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm"
+	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )
 
@@ -96,8 +97,14 @@ func TestLoss(t *testing.T) {
 	ends(raftfsm.LostHandedOver, func(l *testMember) {
 		wait(t, "a switch", func() bool { return l.node.Switch(t.Context()) == nil })
 	})
-	r.ready()
-	ends(raftfsm.LostMajority, func(l *testMember) { r.reg.SetDown(true); r.kill(l.id.Peer()) })
+	// A leader that has just gone solo, because its peer was slow, needs neither that nor the register.
+	wait(t, "the loss of a register that names both", func() bool {
+		r.reg.SetDown(false)
+		r.ready()
+		r.reg.SetDown(true)
+		return r.reg.Current().Holders == register.Both
+	})
+	ends(raftfsm.LostMajority, func(l *testMember) { r.kill(l.id.Peer()) })
 	r.reg.SetDown(false)
 	ends(raftfsm.LostStopped, func(l *testMember) { r.stop(l.id) })
 }
