@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"os"
 	"strings"
 	"testing"
 
@@ -54,7 +55,7 @@ func requireNoSecrets(t *testing.T, s *site) {
 		var reply json.RawMessage
 		s.must(c.Get(t.Context(), "/api/v1/"+path, query, &reply))
 		s.must(json.Unmarshal(reply, into))
-		if strings.Contains(string(reply), "hush") {
+		if strings.Contains(string(reply), "hush") || strings.Contains(string(reply), futago.SealedPrefix) {
 			t.Errorf("%s shows %s", path, reply)
 		}
 		return string(reply)
@@ -90,6 +91,15 @@ func requireNoSecrets(t *testing.T, s *site) {
 	}
 }
 
+func awaitSessions(s *site, binary string) {
+	s.eventually(func() error {
+		if list := s.run(binary, "sessions --dir a"); strings.Contains(list, "running") {
+			return errors.New(list)
+		}
+		return nil
+	})
+}
+
 func TestEarlierSessionsShowNoSecretVariables(t *testing.T) {
 	tier.Lab(t)
 	old, current := binaries(t, release.Latest, "")
@@ -114,12 +124,7 @@ func TestEarlierSessionsShowNoSecretVariables(t *testing.T) {
 	// Both kinds of repair take values over from the earlier session.
 	for _, flag := range []string{"--as-was", ""} {
 		s.run(current, "job retry dump --dir a "+flag)
-		s.eventually(func() error {
-			if list := s.run(current, "sessions --dir a"); strings.Contains(list, "running") {
-				return errors.New(list)
-			}
-			return nil
-		})
+		awaitSessions(s, current)
 		requireNoSecrets(t, s)
 	}
 
@@ -132,6 +137,44 @@ func TestEarlierSessionsShowNoSecretVariables(t *testing.T) {
 	})
 	if ended := s.run(current, "alerts --resolved -o json --dir a"); strings.Contains(ended, "hush") {
 		t.Errorf("the alerts have ended with %s", ended)
+	}
+}
+
+// unitsThatPassSecret fail in the inner one, which gets a password under an ordinary name.
+const unitsThatPassSecret = `
+id: inner
+variables: [{name: LOGIN, ask: "Login?"}, {name: DB, ask: "Database?"}]
+jobs: [{id: load, on: db1, run: {command: 'echo {{LOGIN}} {{DB}}; echo {{LOGIN}} >>GOT; false'}}]
+---
+id: outer
+variables: [{name: DB_PASSWORD, value: hush-passed}]
+jobs: [{id: nest, start: {unit: inner, variables: {LOGIN: "{{DB_PASSWORD}}", DB: shop-db}}}]
+`
+
+func TestEarlierNestedSessionsShowNoSecretVariables(t *testing.T) {
+	tier.Lab(t)
+	old, current := binaries(t, release.Latest, "")
+	s := newSiteWithAgent(t, old)
+	s.write("units.yaml", strings.Replace(unitsThatPassSecret, "GOT", s.path("got"), 1))
+	s.run(old, "job set units.yaml --dir a")
+	s.run(old, "job run outer --dir a")
+	s.until("LOGIN=hush-passed", old, "alerts --dir a")
+
+	s.must(s.upgradeFirst(current))
+	s.restart("a", current)
+	s.await("a", raised)
+	s.until("type: secret", current, "job show outer --dir a")
+	requireNoSecrets(t, s)
+	for _, command := range []string{"inner --as-was", "inner", "outer", "inner --again", "outer --again"} {
+		t.Log(command)
+		s.run(current, "job retry --dir a "+command)
+		awaitSessions(s, current)
+		requireNoSecrets(t, s)
+	}
+	got, err := os.ReadFile(s.path("got"))
+	s.must(err)
+	if string(got) != strings.Repeat("hush-passed\n", 6) {
+		t.Errorf("the attempts got %q", got)
 	}
 }
 

@@ -31,8 +31,8 @@ var (
 		"file.path: ワイルドカードは * と ? だけなので、{pattern} はその文字列自体にしか一致しません。* か ? を使うか、名前ごとにトリガーを追加してください")
 	// NowNeedsFinder is said only of a unit from before 0.9.0, and refuses nothing.
 	NowNeedsFinder = declare("now-needs-finder", "job finder",
-		"job {job} uses the output of job {finder}, so it no longer runs after that has failed; name {finder} or its net in when, with ended: any if {job} must still run then",
-		"ジョブ {job} はジョブ {finder} の出力を使用するため、その失敗後には実行されなくなりました。when に {finder} またはそのネットを指定し、失敗後も {job} を実行する場合は ended: any を付けてください")
+		"job {job} uses the output of job {finder}, so it no longer runs after that has failed; make its when require {finder} or the net around that, with ended: any if {job} must still run then",
+		"ジョブ {job} はジョブ {finder} の出力を使用するため、その失敗後には実行されなくなりました。when で {finder} またはそのネットを必須の条件にし、失敗後も {job} を実行する場合は ended: any を付けてください")
 	// Mistake is one of them in a stored object.
 	Mistake = declare("mistake", "kind name cause", "{kind} {name}: {cause}", "{kind} {name}: {cause}")
 

@@ -49,8 +49,8 @@ var (
 		"作業 {work} では {jobs} の入れ子の作業が放棄されたため、それを必要とするジョブは実行されません",
 		"成功したものとして続行するには futago job accept {work} {jobs}、残りも放棄するには futago job waive {work} を実行してください")
 	OpenWithFormerUnit = advise("open-with-former-unit", "session unit", "session {session} is still open, and uses unit {unit} as it was before its last change",
-		"wait for its end or use futago session stop {session}, and retry then",
-		"セッション {session} はまだ終了しておらず、変更前のユニット {unit} を使用しています", "終了を待つか futago session stop {session} で停止してから、再試行してください")
+		"add --as-was to retry with that definition; for the current one, first wait for its end or use futago session stop {session}",
+		"セッション {session} はまだ終了しておらず、変更前のユニット {unit} を使用しています", "その定義で再試行するには --as-was を付けてください。現在の定義を使うには、終了を待つか futago session stop {session} で停止してから、再試行してください")
 	NeedsValue = advise("needs-value", "job variable source work", "job {job} needs variable {variable}, which job {source} has not found",
 		"repeat this command with --set {variable}=VALUE; or undo what must not happen twice and run {source} again with futago job retry {work} --from {source}",
 		"ジョブ {job} には変数 {variable} が必要ですが、ジョブ {source} はその値を取得していません",

@@ -24,7 +24,8 @@ func ImpliedUses(u *futago.JobUnit) (uses []Use) {
 	jobs.add(&u.Job, nil)
 	batch.First(&u.Job, func(j *futago.Job) bool {
 		for _, finder := range u.Finders(j) {
-			if j != &u.Job && !jobs.decides(j.ID, finder) {
+			f := failure{jobs: jobs, finder: finder, stopped: map[futago.JobID]bool{}}
+			if j != &u.Job && !f.isAdmittedBy(j.ID) && !f.stops(j.ID) {
 				uses = append(uses, Use{Job: j.ID, Finder: finder})
 			}
 		}
@@ -49,41 +50,57 @@ func (x jobIndex) add(j *futago.Job, net *placedJob) {
 	}
 }
 
-// decides reports whether a job or a net around it names the finder's end, or needs the success of a job that needs the finder's.
-func (x jobIndex) decides(id, finder futago.JobID) (decides bool) {
-	for j := x[id]; j != nil; j = j.net {
-		j.When.Each(func(w *futago.JobCondition) { decides = decides || x.names(w, finder) })
-	}
-	return decides || x.needsSuccess(id, finder, map[futago.JobID]bool{})
+// failure is that of one finder.
+type failure struct {
+	jobs   jobIndex
+	finder futago.JobID
+	// stopped has the results of [failure.stops].
+	stopped map[futago.JobID]bool
 }
 
-// needsSuccess reports whether a job's conditions keep it from running after the finder has failed.
-func (x jobIndex) needsSuccess(id, finder futago.JobID, seen map[futago.JobID]bool) bool {
-	for j := x[id]; j != nil && !seen[j.ID]; j = j.net {
-		seen[j.ID] = true
-		if j.When == nil {
-			continue
-		}
-		for _, w := range required(*j.When) {
-			earlier := x[w.Job]
-			admitsFailure := w.Values != "" || slices.Contains(w.Ended, futago.JobAbnormal)
-			if earlier == nil || !decidesTurn(&w) || admitsFailure {
-				continue
-			}
-			if x.names(&w, finder) || earlier.IfUnmet == nil && x.needsSuccess(w.Job, finder, seen) {
-				return true
-			}
-		}
+// isAdmittedBy reports whether a job, or a net around it, has a condition that the failure may meet.
+func (f failure) isAdmittedBy(id futago.JobID) (admitted bool) {
+	for j := f.jobs[id]; j != nil; j = j.net {
+		j.When.Each(func(w *futago.JobCondition) { admitted = admitted || f.isNamedIn(w) && !needsSuccess(w) })
 	}
-	return false
+	return admitted
 }
 
-// names reports whether a condition is about the finder, or about a net around it.
-func (x jobIndex) names(w *futago.JobCondition, finder futago.JobID) bool {
-	for j := x[finder]; j != nil && w.Unit == ""; j = j.net {
+// stops reports whether the failure keeps the conditions of a job, or of a net around it, from being met.
+func (f failure) stops(id futago.JobID) bool {
+	if stopped, known := f.stopped[id]; known {
+		return stopped
+	}
+	f.stopped[id] = false // ends a cycle
+	j := f.jobs[id]
+	f.stopped[id] = j.When != nil && f.rulesOut(*j.When) || j.net != nil && f.stops(j.net.ID)
+	return f.stopped[id]
+}
+
+func (f failure) rulesOut(w futago.JobCondition) bool {
+	switch earlier := f.jobs[w.Job]; {
+	case w.All != nil:
+		return slices.ContainsFunc(w.All, f.rulesOut)
+	case w.Any != nil:
+		return !slices.ContainsFunc(w.Any, func(other futago.JobCondition) bool { return !f.rulesOut(other) })
+	case earlier == nil || !needsSuccess(&w):
+		return false
+	default:
+		return f.isNamedIn(&w) || earlier.IfUnmet == nil && f.stops(w.Job)
+	}
+}
+
+// isNamedIn reports whether a condition is about the finder, or about a net around it.
+func (f failure) isNamedIn(w *futago.JobCondition) bool {
+	for j := f.jobs[f.finder]; j != nil && w.Unit == ""; j = j.net {
 		if j.ID == w.Job {
 			return true
 		}
 	}
 	return false
+}
+
+// needsSuccess reports whether a condition is met only if a job of the same net has not failed.
+func needsSuccess(w *futago.JobCondition) bool {
+	return decidesTurn(w) && w.Values == "" && !slices.Contains(w.Ended, futago.JobAbnormal)
 }

@@ -63,7 +63,7 @@ func (r *Record) shownInputs() map[string]string {
 	maps.Copy(shown, r.Found)
 	maps.Copy(shown, r.Inputs)
 	for name, value := range shown {
-		if futago.Secret(value).Sealed() || slices.Contains(r.secrets, name) {
+		if futago.Secret(value).Sealed() || r.Hides(name) {
 			shown[name] = futago.Masked
 		} else {
 			shown[name] = credential.MaskSealed(value)

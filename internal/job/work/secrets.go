@@ -31,6 +31,20 @@ func (r *Record) HideSecrets(u *futago.JobUnit) {
 	})
 }
 
+// HideHolders also masks the values that a mask changes, such as a password that an outer unit has passed on under another name.
+func (r *Record) HideHolders(mask func(string) string) {
+	for _, values := range []map[string]string{r.Inputs, r.Found} {
+		for name, value := range values {
+			if mask(value) != value && !slices.Contains(r.Uses, name) {
+				r.secrets = append(r.secrets, name)
+			}
+		}
+	}
+}
+
+// Hides reports whether the record masks a value that it has in clear.
+func (r *Record) Hides(name string) bool { return slices.Contains(r.secrets, name) }
+
 // inputStart matches the name of an input in [UnfinishedWork.InputText].
 var inputStart = lazy.MustCompile(`(?:^|, )([\w.@-]+)=`)
 

@@ -152,7 +152,7 @@ func (s Service) Session(ctx context.Context, id string) (d futago.SessionDetail
 		return d, err
 	}
 	d = futago.SessionDetail{SessionStart: v.Start.Head(v.Number), Whole: engine.Tree(s.Env.Now(), v.Start, v.Jobs, v.Runs)}
-	d.Given = unsealed.Values(id, d.Given)
+	d.Given = shownGiven(unsealed, &d.SessionStart)
 	maskTree(unsealed, id, &d.Whole)
 	return d, nil
 }

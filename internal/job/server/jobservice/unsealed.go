@@ -6,9 +6,10 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/server/runsecrets"
 	"github.com/futago/futago/internal/task"
+	"github.com/futago/futago/internal/text/credential"
 )
 
-// maskHeads hides the unsealed secrets of listed sessions.
+// maskHeads hides the secrets of listed sessions.
 func maskHeads(ctx context.Context, replica *task.Replica, heads []futago.SessionHead) error {
 	ids := make([]string, len(heads))
 	for i := range heads {
@@ -17,10 +18,21 @@ func maskHeads(ctx context.Context, replica *task.Replica, heads []futago.Sessio
 	unsealed, err := runsecrets.Finder{Replica: replica}.Unsealed(ctx, ids...)
 	for i := range heads {
 		h := &heads[i]
-		h.Given = unsealed.Values(h.ID, h.Given)
+		h.Given = shownGiven(unsealed, &h.SessionStart)
 		h.Whole.Detail = unsealed.Text(h.ID, h.Whole.Detail)
 	}
 	return err
+}
+
+// shownGiven returns a session's variables without secrets, also those that an outer unit has passed on inside another value.
+func shownGiven(unsealed runsecrets.Unsealed, s *futago.SessionStart) map[string]string {
+	given := unsealed.Values(s.ID, s.Given)
+	for name, value := range given {
+		if credential.MaskSealed(value) != value {
+			given[name] = futago.Masked
+		}
+	}
+	return given
 }
 
 // maskTree hides the unsealed secrets in a session's job, and in those within it.

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/engine"
+	"github.com/futago/futago/internal/job/secretvar"
 	"github.com/futago/futago/internal/job/server/ledger"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/task"
@@ -26,7 +27,9 @@ func (s *Scheduler) nextAttempt(ctx context.Context, r Request, of *work.Record,
 		js := like.Start
 		js.ID, js.StartedAt, js.Trigger, js.After, js.Alone = sessionID(r.ID), s.env.Now().UTC(), cause, "", false
 		js.Work = &futago.JobWork{Uses: of.Uses, LogNames: of.LogNames, MakeUp: true}
-		return js, access.CheckStart(&js.Unit, js.Job, cause)
+		var err error
+		js.Given, err = s.sealHidden(of, &js.Unit, js.Given)
+		return js, cmp.Or(err, access.CheckStart(&js.Unit, js.Job, cause))
 	}
 	u, err := r.Replica.Store.JobUnit(ctx, of.Unit)
 	if err != nil {
@@ -42,7 +45,30 @@ func (s *Scheduler) nextAttempt(ctx context.Context, r Request, of *work.Record,
 			start.Variables[v.Name] = value
 		}
 	}
+	if start.Variables, err = s.sealHidden(of, &u, start.Variables); err != nil {
+		return futago.JobSession{}, err
+	}
 	return s.prepare(ctx, r.Replica, r.ID, start, cause, of.Day)
+}
+
+// sealHidden returns the values of an attempt without the passwords that its work has in clear, in ordinary variables.
+// They become what an outer unit passes on now.
+func (s *Scheduler) sealHidden(of *work.Record, u *futago.JobUnit, given map[string]string) (map[string]string, error) {
+	given = maps.Clone(given)
+	for _, v := range u.Variables {
+		value, isGiven := given[v.Name]
+		takesSecret := v.Type == "" && v.Choices == nil && !secretvar.IsRead(&u.Job, v.Name)
+		if !isGiven || !takesSecret || !of.Hides(v.Name) || strings.Contains(value, futago.SealedPrefix) {
+			continue
+		}
+		v.Type = futago.JobTypeSecret
+		sealed, err := s.seal(&futago.JobUnit{Variables: []futago.JobVariable{v}}, map[string]string{v.Name: value})
+		if err != nil {
+			return nil, err
+		}
+		given[v.Name] = engine.SealedText(futago.Secret(sealed[v.Name]))
+	}
+	return given, nil
 }
 
 // continueIn makes a prepared session run what a piece of work owes. It refuses a plan that may repeat a job unasked,
