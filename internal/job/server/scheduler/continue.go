@@ -51,9 +51,12 @@ func (s *Scheduler) nextAttempt(ctx context.Context, r Request, of *work.Record,
 	return s.prepare(ctx, r.Replica, r.ID, start, cause, of.Day)
 }
 
-// sealHidden returns the values of an attempt without the passwords that its work has in clear, in ordinary variables.
-// They become what an outer unit passes on now.
+// sealHidden returns the values of an attempt at nested work. A password that an outer unit
+// has passed on in clear is sealed, as that unit would pass it now.
 func (s *Scheduler) sealHidden(of *work.Record, u *futago.JobUnit, given map[string]string) (map[string]string, error) {
+	if of.Parent == "" {
+		return given, nil
+	}
 	given = maps.Clone(given)
 	for _, v := range u.Variables {
 		value, isGiven := given[v.Name]
