@@ -66,6 +66,7 @@ func (c *consoleSite) addScheduledCommand() {
 func (c *consoleSite) addCommand(on, cron string) {
 	c.Open(c.base + "/add")
 	c.Click(".flows a", "Scheduled command")
+	c.Until(`location.pathname === "/add/job"`) // the page before has the same form, if a role may add nothing else
 	c.Fill("#form [name=command]", "true")
 	c.Fill("#form [name=name]", "tidy")
 	c.Fill("#form [name=on]", on)
