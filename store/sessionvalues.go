@@ -61,6 +61,24 @@ func (s *Store) FoundValues(ctx context.Context, session string, job futago.JobI
 	return values, err
 }
 
+// JobOutputs returns the values that a session holds for one job, also those that it has taken over.
+// Unless node is empty, it leaves out the runs on other nodes.
+func (s *Store) JobOutputs(ctx context.Context, session string, job futago.JobID, node futago.FacilityID) (outputs []map[string]string, err error) {
+	query, args := runParts+"WHERE r.session = ? AND r.job = ?", []any{session, string(job)}
+	if node != "" {
+		query, args = query+" AND r.node IN ('', ?)", append(args, string(node))
+	}
+	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		runs, err := listParts[futago.SessionRun](ctx, c, classSessionRun, query, args...)
+		outputs = nil
+		for i := range runs {
+			outputs = append(outputs, runs[i].Output)
+		}
+		return err
+	})
+	return outputs, err
+}
+
 // ChildSessions returns the sessions that the jobs of a session have started.
 func (s *Store) ChildSessions(ctx context.Context, session string) (children []string, err error) {
 	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {

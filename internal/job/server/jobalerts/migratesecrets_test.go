@@ -2,6 +2,7 @@ package jobalerts_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -33,17 +34,20 @@ func storeEarlierAlerts(s *tasktest.Sim, class record.Class[alert.Alert], first,
 	s.Must(log.Write(s.Context(), b))
 }
 
-func requireMasked(s *tasktest.Sim, id uint64) {
+func awaitMasked(s *tasktest.Sim, id uint64) {
 	s.Helper()
-	a, err := alert.Get(s.Context(), s.Records(), id)
-	s.Must(err)
-	stored, err := json.Marshal(a)
-	s.Must(err)
-	const inputs = "DB=shop, DSN=********, FTP_PASSWORD=********, SHOWN_TOKEN=public"
-	keepsRest := strings.Contains(string(stored), inputs) && a.Detail == "connect shop with ********, ******** and ********"
-	if strings.Contains(string(stored), "hush") || !keepsRest {
-		s.Errorf("alert %d is %s", id, stored)
-	}
+	s.Await("a masked alert", func() error {
+		a, err := alert.Get(s.Context(), s.Records(), id)
+		s.Must(err)
+		stored, err := json.Marshal(a)
+		s.Must(err)
+		const inputs = "DB=shop, DSN=********, FTP_PASSWORD=********, SHOWN_TOKEN=public"
+		keepsRest := strings.Contains(string(stored), inputs) && a.Detail == "connect shop with ********, ******** and ********"
+		if strings.Contains(string(stored), "hush") || !keepsRest {
+			return fmt.Errorf("alert %d is %s", id, stored)
+		}
+		return nil
+	})
 }
 
 func TestSimUpgradeMasksSecretsInAlerts(t *testing.T) {
@@ -59,13 +63,11 @@ func TestSimUpgradeMasksSecretsInAlerts(t *testing.T) {
 		// The step has run in this term, so this is an alert of a manager that was not upgraded and has led since.
 		storeEarlierAlerts(s, alert.Live, live, 1, alert.Critical)
 		s.Transfer()
-		time.Sleep(5 * time.Second)
-		requireMasked(s, live)
+		awaitMasked(s, live)
 
 		s.RaiseVersion()
-		time.Sleep(5 * time.Second)
 		for _, id := range []uint64{live, resolved, resolved + count - 1} {
-			requireMasked(s, id)
+			awaitMasked(s, id)
 		}
 	})
 }

@@ -6,7 +6,6 @@ import (
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/run/server/runsecrets"
 	"github.com/futago/futago/internal/task"
-	"github.com/futago/futago/internal/text/credential"
 )
 
 // maskHeads hides the secrets of listed sessions.
@@ -28,7 +27,7 @@ func maskHeads(ctx context.Context, replica *task.Replica, heads []futago.Sessio
 func shownGiven(unsealed runsecrets.Unsealed, s *futago.SessionStart) map[string]string {
 	given := unsealed.Values(s.ID, s.Given)
 	for name, value := range given {
-		if credential.MaskSealed(value) != value {
+		if sealedText.MatchString(value) {
 			given[name] = futago.Masked
 		}
 	}

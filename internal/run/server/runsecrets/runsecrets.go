@@ -85,7 +85,7 @@ func (f Finder) Values(ctx context.Context, run *futago.Run) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	values, err := f.unsealed(ctx, sessions)
+	values, err := f.unsealed(ctx, sessions, run.Facility)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package runsecrets
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"maps"
@@ -51,7 +52,7 @@ func (f Finder) eachUnsealed(ctx context.Context, sessions []string, visit func(
 		if err != nil {
 			return err
 		}
-		values, err := f.unsealed(ctx, family)
+		values, err := f.unsealed(ctx, family, "")
 		if err != nil {
 			return err
 		}
@@ -65,14 +66,14 @@ func (f Finder) eachUnsealed(ctx context.Context, sessions []string, visit func(
 	return nil
 }
 
-// unsealed returns the secrets that some sessions hold in clear.
-func (f Finder) unsealed(ctx context.Context, sessions []futago.JobSession) (values []string, _ error) {
+// unsealed returns the secrets that some sessions hold in clear. A node bounds what is read for one run.
+func (f Finder) unsealed(ctx context.Context, sessions []futago.JobSession, node futago.FacilityID) (values []string, _ error) {
 	for i := range sessions {
 		start := &sessions[i]
 		if !start.HasEarlierValues() {
 			continue
 		}
-		outputs, err := f.outputs(ctx, start)
+		outputs, err := f.outputs(ctx, start, node)
 		if err != nil {
 			return nil, err
 		}
@@ -82,34 +83,25 @@ func (f Finder) unsealed(ctx context.Context, sessions []futago.JobSession) (val
 	return slices.Compact(values), nil
 }
 
-// outputs returns the values that a session has found or taken over, if its unit finds secrets.
-func (f Finder) outputs(ctx context.Context, start *futago.JobSession) (outputs []map[string]string, _ error) {
-	jobs := finders(new(secretvar.Declared(start.Unit)))
-	if len(jobs) == 0 {
-		return nil, nil
-	}
-	stored, err := f.Store.Session(ctx, start.ID)
-	if err != nil && futago.CodeOf(err) != futago.CodeNotFound { // it may have just expired
-		return nil, err
-	}
-	for i := range stored.Runs {
-		outputs = append(outputs, stored.Runs[i].Output)
-	}
-	for _, job := range jobs {
-		attempts, err := f.Store.FoundValues(ctx, start.ID, job, "", maxFinders)
-		if err != nil {
+// outputs returns the values of the jobs that find a session's secrets, in all their attempts.
+func (f Finder) outputs(ctx context.Context, start *futago.JobSession, node futago.FacilityID) (outputs []map[string]string, _ error) {
+	for _, job := range finders(new(secretvar.Declared(start.Unit))) {
+		held, errHeld := f.Store.JobOutputs(ctx, start.ID, job, node)
+		attempts, err := f.Store.FoundValues(ctx, start.ID, job, node, maxFinders)
+		if err := cmp.Or(errHeld, err); err != nil {
 			return nil, err
 		}
-		outputs = append(outputs, attempts...)
+		outputs = slices.Concat(outputs, held, attempts)
 	}
 	return outputs, nil
 }
 
 // OfUnit returns the secrets of a stored unit: its sealed ones, and the passwords in its variables and commands.
+// It leaves out those that are so short that any text may contain them.
 func (f Finder) OfUnit(u *futago.JobUnit) []string {
 	text, _ := json.Marshal(u) // it was decoded from JSON
 	literal := slices.DeleteFunc(resource.Secrets(u), credential.IsSealed)
-	return slices.Concat(f.open(string(text)), secretvar.Unsealed(u), literal)
+	return slices.DeleteFunc(slices.Concat(f.open(string(text)), secretvar.Unsealed(u), literal), futago.IsSetting)
 }
 
 // Text returns a text with a session's secrets masked.

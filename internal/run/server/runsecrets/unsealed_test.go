@@ -1,12 +1,14 @@
 package runsecrets_test
 
 import (
+	"errors"
+	"slices"
 	"testing"
-	"time"
 
 	"github.com/futago/futago/internal/futago"
 	"github.com/futago/futago/internal/resource/yamljson"
 	"github.com/futago/futago/internal/run/server/runsecrets"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/task"
 	"github.com/futago/futago/internal/task/tasktest"
 	"github.com/futago/futago/internal/task/tasktest/replicatest"
@@ -40,16 +42,21 @@ func TestSimUnsealedCoversDefaultsAnswersFindingsAndChildren(t *testing.T) {
 		]}`)
 		js := prepare(s, futago.JobStart{Unit: "outer", Variables: map[string]string{"API_TOKEN": "answered"}})
 		s.Must(s.Propose(&command.StartSession{Session: js}))
-		time.Sleep(time.Second)
-		stored, err := s.Replica().Store.Session(s.Context(), js.ID)
-		s.Must(err)
-		login, nest := stored.Runs[0], stored.Runs[1]
+		var login, nest futago.SessionRun
+		s.Await("the inner session", func() error {
+			stored, err := s.Replica().Store.Session(s.Context(), js.ID)
+			s.Must(err)
+			login, nest = stored.Runs[0], stored.Runs[1]
+			if nest.Child == "" {
+				return errors.New("it has not started")
+			}
+			return nil
+		})
 		s.Must(s.Propose(&command.StartRun{Start: futago.RunStart{Run: login.Run, Facility: "n1", Request: "r"}}))
 		result := futago.RunResult{Run: login.Run, Facility: "n1", Request: "r", End: futago.RunExited}
 		result.Captured = map[string]string{"LOGIN_TOKEN": "printed"}
 		s.Must(s.Propose(&command.EndRun{Result: result}))
 		s.RaiseVersion()
-		time.Sleep(5 * time.Second)
 
 		for _, session := range []string{js.ID, nest.Child} {
 			unsealed, err := runsecrets.Finder{Replica: s.Replica()}.Unsealed(s.Context(), session)
@@ -57,6 +64,27 @@ func TestSimUnsealedCoversDefaultsAnswersFindingsAndChildren(t *testing.T) {
 			if got := unsealed.Text(session, "by-default answered printed shop"); got != "******** ******** ******** shop" {
 				s.Errorf("session %q shows %s", session, got)
 			}
+		}
+		for node, want := range map[futago.FacilityID]int{"": 1, "n1": 1, "n2": 0} {
+			outputs, err := s.Replica().Store.JobOutputs(s.Context(), js.ID, "login", node)
+			if err != nil || len(outputs) != want {
+				s.Errorf("for node %q, the outputs are %v, %v", node, outputs, err)
+			}
+		}
+	})
+}
+
+func TestSimShortSecretsOfUnitAreLeftOut(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		var u futago.JobUnit
+		for _, plain := range []string{"1", "hunter22"} {
+			sealed, err := s.Replica().Keys.Seal(kinds.JobSecretPrefix + plain)
+			s.Must(err)
+			u.Variables = append(u.Variables, futago.JobVariable{Name: "V" + plain, Type: futago.JobTypeSecret, Value: new(sealed.Reveal())})
+		}
+		got := slices.Compact(runsecrets.Finder{Replica: s.Replica()}.OfUnit(&u))
+		if !slices.Equal(got, []string{"hunter22"}) {
+			s.Errorf("the secrets are %q", got)
 		}
 	})
 }
